@@ -1,4 +1,4 @@
-//! An agent: a person who takes contacts.
+//! Agent state: roster entry, session, presence and current work.
 
 use alloc::{boxed::Box, vec::Vec};
 
@@ -33,17 +33,17 @@ pub enum Presence {
     Ready,
     /// Logged in, and not offered any contacts.
     NotReady(NotReadyReason),
-    /// The session is lost. Live contacts are kept, for the talk path may be up.
+    /// The session is lost. Live contacts are kept because the talk path may still be up.
     Unreachable {
-        /// Time at which the agent counts as offline.
+        /// Time at which the agent goes offline.
         deadline: AttendedTime,
-        /// Reason for not being ready that a new session goes on with; none: ready.
+        /// Not-ready reason that a new session resumes with, or `None` to resume as ready.
         before: Option<NotReadyReason>,
     },
 }
 
 impl Presence {
-    /// The word for it.
+    /// Returns the name of this presence state.
     pub fn word(&self) -> &'static str {
         match self {
             Self::Offline => "offline",
@@ -57,147 +57,148 @@ impl Presence {
 /// A session of an agent on a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Session {
-    /// The session's number, its fence: commands that carry an older one are refused.
+    /// Fencing token of the session. Commands with an older epoch are rejected.
     pub epoch: SessionEpoch,
     /// The node that the agent is connected to.
     pub node: NodeId,
-    /// The node's site: where the agent works.
+    /// The node's site, which is where the agent works.
     pub site: Slot<Site>,
 }
 
-/// Other queues for a while.
+/// A temporary reassignment of an agent to other queues.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TemporaryMove {
-    /// The queues served meanwhile.
+    /// The queues served during the move.
     pub queues: Vec<Assignment>,
-    /// The home site meanwhile.
+    /// The home site during the move.
     pub home_site: SiteId,
     /// Time at which the move ends.
     pub until: LogTime,
 }
 
-/// The phone of a session.
+/// The phone settings of a session.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SessionPhone {
-    /// The phone; none: that of the roster.
+    /// The phone, or `None` to use the roster's phone.
     pub phone: Option<Phone>,
-    /// Whether the agent works with it alone, and accepts offers by picking it up.
+    /// Whether the agent is phone-only and accepts offers by answering the phone.
     pub alone: bool,
 }
 
-/// The state of an agent that goes on.
+/// The period that an agent has spent in the current state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Stretch {
     /// The state.
     pub state: AgentState,
     /// The site the agent works at.
     pub site: SiteId,
-    /// Time at which it began.
+    /// Start of the period.
     pub began: LogTime,
-    /// Since when the agent is in this state as people count it: neither a lost session nor another site ends it.
-    /// While the session is lost, that of the state before.
+    /// Start of the state as shown to users. Neither a lost session nor a change of site resets it.
+    /// While the session is lost, this is the start of the interrupted state.
     pub since: LogTime,
-    /// The state in which the session was lost; none: it is not lost.
+    /// The state in which the session was lost, or `None` if the session is not lost.
     pub interrupted: Option<AgentState>,
-    /// The principal who set it; none: the agent, or nobody.
+    /// The principal that set the state, or `None` if the agent or the system set it.
     pub set_by: Option<PrincipalId>,
-    /// The principal who wants another state as soon as the agent is free.
+    /// The principal that requested another state for when the agent is free.
     pub asked_by: Option<PrincipalId>,
 }
 
-/// Wrap-up of a contact that the agent has passed on.
+/// Wrap-up of a contact that the agent has transferred.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PassedOn {
     /// Id of the contact, which may be closed by now.
     pub contact: ContactId,
-    /// The offer it came by.
+    /// Token of the offer that delivered the contact.
     pub token: OfferToken,
-    /// The queue it was answered from.
+    /// The queue from which the contact was answered.
     pub queue: QueueId,
     /// The site the agent worked at.
     pub site: SiteId,
-    /// The medium of which it takes one place.
+    /// The medium in which the wrap-up occupies one unit of capacity.
     pub medium: Medium,
-    /// Time at which it was passed on.
+    /// Time of the transfer.
     pub since: LogTime,
-    /// Time at which the wrap-up ends by itself.
+    /// Time at which the wrap-up ends automatically.
     pub deadline: AttendedTime,
-    /// Whether the agent had called the customer.
+    /// Whether the contact was an outbound call.
     pub outgoing: bool,
 }
 
-/// An agent: the roster entry, the session, and the work at hand.
+/// An agent's roster entry, session and current work.
 #[derive(Clone, Debug)]
 pub struct Agent {
     /// The roster entry.
     pub config: RosterEntry,
-    /// Hash of it, so that a change of state does not read all of it.
+    /// Cached hash of `config`, so that a state change does not rehash the whole entry.
     pub(crate) config_hash: u64,
-    /// Number drawn when the agent was put on the roster; it orders agents.
+    /// Sequence number assigned when the agent was added to the roster. Orders agents.
     pub seq: Seq,
     /// Revision of the roster entry.
     pub revision: Revision,
-    /// Other queues for a while.
+    /// The temporary reassignment in effect, if any.
     pub moved: Option<Box<TemporaryMove>>,
-    /// The session; kept while unreachable.
+    /// The session, which is kept while the agent is unreachable.
     pub session: Option<Session>,
     /// Whether the agent can be offered contacts.
     pub presence: Presence,
-    /// Asked for while busy, applied when free; no new offers meanwhile.
+    /// Not-ready reason requested while busy and applied once the agent is free. Blocks new offers.
     pub pending: Option<NotReadyReason>,
-    /// Media that were closed because the agent let one ring.
+    /// Media closed because the agent missed an offer (RONA).
     pub closed_media: Media,
-    /// Drawn each time the agent becomes ready or gets rid of a contact: who has the smallest is
-    /// idle for longest.
+    /// Sequence number assigned whenever the agent becomes ready or releases a contact. The
+    /// longest-idle agent has the smallest.
     pub idle: Seq,
-    /// Log time at which [`Agent::idle`] was drawn.
+    /// Log time at which [`Agent::idle`] was assigned.
     pub idle_since: LogTime,
-    /// Occupancy of the day in millionths, as it was then.
+    /// The day's occupancy as of `idle_since`, in parts per million.
     pub occupancy_ppm: u32,
-    /// Number of the last offer.
+    /// Sequence number of the last offer.
     pub last_offer: Seq,
-    /// Since when the agent does what the agent does now: handles, is available, or neither.
+    /// Start of the current activity: handling, available or neither.
     pub activity_since: LogTime,
-    /// Wrap-up of contacts that the agent has passed on, in the order in which they were.
+    /// Wrap-ups of transferred contacts, in transfer order.
     pub passed_on: Vec<PassedOn>,
-    /// Counters of the running interval, the one before, and the day.
+    /// Counters for the current interval, the previous interval and the day.
     pub metrics: Block<AgentCounters>,
     /// The phone on the roster.
     pub phone: Option<Box<Phone>>,
-    /// The phone named since the agent was offline last.
+    /// The phone selected since the agent was last offline.
     pub session_phone: Option<Box<SessionPhone>>,
-    /// Counters of the customers whom the agent called; none: never one.
+    /// Outbound call counters, or `None` if the agent has never made an outbound call.
     pub outgoing: Option<Box<Block<OutgoingCounters>>>,
-    /// The state that goes on, for the record of it; none: offline, or it began before there were such records.
+    /// The current state period, for agent state records. `None` if the agent is offline or the
+    /// period predates such records.
     pub stretch: Option<Box<Stretch>>,
-    /// Whether the phone is in a call that is no contact, as its connector has said.
+    /// Whether the connector reports the phone as busy with a non-ACD call.
     pub phone_in_use: bool,
-    /// The phone at which a call goes on, since the agent has moved to another one; none: there is no such call.
+    /// The agent's previous phone, if a call is still in progress on it.
     pub left_phone: Option<Box<Phone>>,
-    /// Teams, by id, each once.
+    /// Teams, sorted by id and without duplicates.
     pub teams: Vec<TeamId>,
-    /// The latest fields of the roster entry.
+    /// Additional fields of the roster entry.
     pub options: AgentOptions,
 
-    /// Offers and contacts, in the order they came. Follows from the contacts: neither hashed
-    /// nor stored.
+    /// Offers and contacts in arrival order. Derived from the contacts; neither hashed nor stored.
     pub(crate) work: Vec<Slot<Contact>>,
     /// Number of contacts in `work` and `passed_on` by medium.
     pub(crate) load: [u8; Medium::COUNT],
-    /// Whether somebody else has a call at the phone. Follows from the contacts, too.
+    /// Whether another agent has a call on this agent's phone. Also derived from the contacts.
     pub(crate) phone_taken: bool,
-    /// The row in which the tally of the agents' time counted this agent last. Only of this
-    /// replica: neither hashed nor stored.
+    /// The row of the interval statistics in which this agent's time was last counted. Local to
+    /// this replica; neither hashed nor stored.
     pub(crate) tallied: u32,
 }
 
 impl Agent {
-    /// The time for the wrap-up of a contact of this queue: the agent's own, or else that of the queue.
+    /// Returns the wrap-up time for a contact of `queue`. The agent's setting overrides the
+    /// queue's.
     pub(crate) fn wrap_up_in(&self, queue: &Queue) -> Millis {
         self.options.wrap_up.unwrap_or(queue.config.wrap_up)
     }
 
-    /// A new agent, offline.
+    /// Creates an offline agent.
     pub(crate) fn new(
         config: AgentConfig,
         profiles: &mut Profiles,
@@ -243,7 +244,7 @@ impl Agent {
         self.revision.0 += 1;
     }
 
-    /// All that the roster has.
+    /// Returns the complete roster configuration.
     pub(crate) fn whole(&self) -> WholeAgent {
         WholeAgent {
             config: self.config.to_config(),
@@ -253,81 +254,82 @@ impl Agent {
         }
     }
 
-    /// The agent's id, from the roster entry.
+    /// Returns the agent's id.
     pub fn id(&self) -> &AgentId {
         &self.config.id
     }
 
-    /// The name people see.
+    /// Returns the display name.
     pub fn name(&self) -> &Label {
         &self.config.name
     }
 
-    /// Skills, by id, each once.
+    /// Returns the skills, sorted by id and without duplicates.
     pub fn skills(&self) -> &[(SkillId, SkillLevel)] {
         &self.config.profile.skills
     }
 
-    /// Contacts the agent may have at once.
+    /// Returns the limits on concurrent contacts.
     pub fn capacity(&self) -> &Capacity {
         &self.config.profile.capacity
     }
 
-    /// The queues served now.
+    /// Returns the queues currently served, taking a temporary move into account.
     pub fn queues(&self) -> &[Assignment] {
         self.moved.as_ref().map_or(&self.config.profile.queues, |m| &m.queues)
     }
 
-    /// The home site now.
+    /// Returns the current home site, taking a temporary move into account.
     pub fn home_site(&self) -> &SiteId {
         self.moved.as_ref().map_or(&self.config.home_site, |m| &m.home_site)
     }
 
-    /// The queues served now, and those that the agent goes back to.
+    /// Returns the queues of the temporary move, if any, followed by those of the roster.
     pub(crate) fn all_queues(&self) -> impl Iterator<Item = &Assignment> {
         let meanwhile = self.moved.iter().flat_map(|moved| &moved.queues);
         meanwhile.chain(&self.config.profile.queues)
     }
 
-    /// The home site now, and the one that the agent goes back to.
+    /// Returns the home site of the temporary move, if any, followed by that of the roster.
     pub(crate) fn home_sites(&self) -> impl Iterator<Item = &SiteId> {
         self.moved.iter().map(|moved| &moved.home_site).chain([&self.config.home_site])
     }
 
-    /// The agent's phones: that of the session, then that of the roster.
+    /// Returns the session's phone followed by the roster's phone.
     pub(crate) fn phones(&self) -> impl Iterator<Item = &Phone> {
         let of_session = self.session_phone.as_deref().and_then(|at| at.phone.as_ref());
         of_session.into_iter().chain(self.phone.as_deref())
     }
 
-    /// The phone that rings: of the session, or else of the roster.
+    /// Returns the phone to ring: the session's phone, or else the roster's.
     pub fn rings(&self) -> Option<&Phone> {
         self.phones().next()
     }
 
-    /// Changes which phone rings. Of another one it is not known whether it is in use.
+    /// Applies `change` and clears `phone_in_use` if the phone changed, since the new phone's state
+    /// is unknown.
     pub(crate) fn change_phone(&mut self, change: impl FnOnce(&mut Self)) {
         let before = self.rings().cloned();
         change(self);
         self.phone_in_use &= self.rings() == before.as_ref();
     }
 
-    /// Whether the agent works with the phone alone, and accepts offers by picking it up.
+    /// Returns whether the agent is phone-only and accepts offers by answering the phone.
     pub fn has_phone_alone(&self) -> bool {
         self.session_phone.as_deref().is_some_and(|at| at.alone)
     }
 
-    /// Number of contacts by medium, offers included.
+    /// Returns the number of contacts per medium, including offers.
     pub fn load(&self) -> [u8; Medium::COUNT] {
         self.load
     }
 
-    /// Whether the agent has any contact or offer, or wraps up.
+    /// Returns whether the agent has a contact or an offer, or is in wrap-up.
     pub fn is_busy(&self) -> bool {
         !self.work.is_empty() || !self.passed_on.is_empty()
     }
 
-    /// The session, if it is connected.
+    /// Returns the session if it is connected.
     pub fn live_session(&self) -> Option<Session> {
         match self.presence {
             Presence::Offline | Presence::Unreachable { .. } => None,
@@ -335,13 +337,15 @@ impl Agent {
         }
     }
 
-    /// Whether contacts are offered where the agent works. Whoever works at a site that is drained, lost or returning counts
-    /// neither as free nor in the share of agents who are busy: boards, plans, pages and metrics all go by this.
+    /// Returns whether the agent has a live session at a site that takes offers.
+    ///
+    /// Agents at a drained, lost or returning site count neither as available nor towards
+    /// occupancy. Dashboards, plans, the web app and metrics all use this definition.
     pub(crate) fn is_in_service(&self, sites: &Fork<Site>) -> bool {
         self.live_session().is_some_and(|session| sites.get(session.site).state.takes_offers())
     }
 
-    /// Media of which the agent could take one more, sites apart.
+    /// Returns the media in which the agent can take another contact, ignoring site state.
     pub fn open_media(&self) -> Media {
         if self.presence != Presence::Ready || self.pending.is_some() {
             return Media::NONE;
@@ -356,15 +360,17 @@ impl Agent {
         open
     }
 
-    /// Whether the agent could have one more of a medium, and the phone is free for a call.
+    /// Returns whether the agent has capacity for another contact in `medium` and, for voice, the
+    /// phone is free.
     pub(crate) fn has_room(&self, medium: Medium) -> bool {
         let is_taken = medium == Medium::Voice && self.phone_taken;
         !is_taken && self.capacity().allows(medium, &self.load)
     }
 
-    /// Media that the agent takes now, or as soon as there is room, sites apart.
+    /// Returns the media that the agent takes now or as soon as capacity frees up, ignoring site
+    /// state.
     pub(crate) fn media_on_duty(&self) -> Media {
-        // Another call of the agent's phone ends by itself. It may be a question about a customer.
+        // A non-ACD call is transient, and may be a consultation about a customer.
         let passes = |reason: &NotReadyReason| *reason == NotReadyReason::OtherCall;
         let is_ready = match &self.presence {
             Presence::NotReady(reason) => passes(reason),
@@ -376,13 +382,13 @@ impl Agent {
         Media(self.media_taken().0 & !self.closed_media.0)
     }
 
-    /// Media that the agent takes when ready.
+    /// Returns the media that the agent takes when ready.
     pub(crate) fn media_taken(&self) -> Media {
         let taken = |medium: &Medium| self.capacity().max[medium.index()] > 0;
         Medium::ALL.into_iter().filter(taken).fold(Media::NONE, Media::with)
     }
 
-    /// Time since the agent's activity changed last, as time of handling and time of being available.
+    /// Returns the time since the last activity change as `(handling, available)`.
     pub fn spent(&self, now: LogTime) -> (Millis, Millis) {
         let spent = now.since(self.activity_since);
         match (self.is_busy(), &self.presence) {
@@ -392,8 +398,8 @@ impl Agent {
         }
     }
 
-    /// Time at which an unreachable agent counts as offline, or the wrap-up of a contact that was passed on
-    /// ends.
+    /// Returns the earliest time at which an unreachable agent goes offline or a transferred
+    /// contact's wrap-up ends.
     pub(crate) fn deadline(&self) -> Option<AttendedTime> {
         let unreachable = match self.presence {
             Presence::Unreachable { deadline, .. } => Some(deadline),
@@ -402,7 +408,7 @@ impl Agent {
         self.passed_on.iter().map(|passed_on| passed_on.deadline).chain(unreachable).min()
     }
 
-    /// Time at which a temporary move ends.
+    /// Returns the end of the temporary move, if any.
     pub(crate) fn review(&self) -> Option<LogTime> {
         self.moved.as_ref().map(|m| m.until)
     }
@@ -458,8 +464,8 @@ pub(crate) fn config_hash(config: &AgentConfig) -> u64 {
 impl Entity for Agent {
     type Names<'a> = &'a dyn KeyHashes<Site>;
     const KIND: u8 = 2;
-    /// Free agents take turns, so with a smaller number each would be hashed before its next
-    /// change. Where there are no more agents than this, none is hashed before somebody asks.
+    /// Available agents are used in rotation, so a smaller value would hash each agent before its
+    /// next change. With up to this many agents, hashing happens only on demand.
     const UNHASHED_MAX: usize = 10_240;
 
     fn key(&self) -> &str {
@@ -521,7 +527,7 @@ impl Entity for Agent {
         out.u64s([idle.0, idle_since.0]).u32(*occupancy_ppm);
         out.u64s([last_offer.0, activity_since.0]);
         metrics.digest(out);
-        // Last of all, and nothing where there is none: as before there was such a thing.
+        // Appended last and omitted when empty, so that hashes stay compatible with older states.
         for passed_on in passed_on {
             let PassedOn { contact, token, queue, site, medium, since, deadline, outgoing } =
                 passed_on;

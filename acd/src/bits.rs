@@ -1,10 +1,11 @@
-//! Sets of small numbers: slots and classes.
+//! Bit sets of slot and class numbers.
 
 use alloc::vec::Vec;
 
-/// Sets of small numbers, one for each tier: (tier, word, bits) in this order, none of them empty.
-/// A tier has few of many classes, so absent ones cost nothing. All tiers lie side by side, often
-/// in one cache line.
+/// One sparse bit set per tier, stored as sorted, non-empty `(tier, word, bits)` entries.
+///
+/// A tier holds few of the many classes, so absent ones take no space. All tiers are contiguous and
+/// often fit in one cache line.
 #[derive(Clone)]
 pub(crate) struct Tiers<T> {
     words: Vec<(T, u32, u64)>,
@@ -35,13 +36,14 @@ impl<T: Copy + Ord> Tiers<T> {
         self.words.retain(|(_, _, bits)| *bits != 0);
     }
 
-    /// The tiers that have members, in order.
+    /// Iterates over the non-empty tiers in order.
     pub(crate) fn iter(&self) -> impl Iterator<Item = (T, Members<'_, T>)> {
         let tiers = self.words.chunk_by(|(one, ..), (next, ..)| one == next);
         tiers.map(|words| (words[0].0, Members { words }))
     }
 
-    /// The first tier that has members in `other`. One AND a word finds it: tiers before it are not compared.
+    /// Returns the first tier that intersects `other`, using one AND per word and no comparison of
+    /// earlier tiers.
     pub(crate) fn first_in(&self, other: &DenseBits) -> Option<(T, Members<'_, T>)> {
         let is_in = |(_, word, bits): &(T, u32, u64)| bits & other.word(*word) != 0;
         let words = &self.words[self.words.iter().position(is_in)?..];
@@ -58,8 +60,10 @@ pub(crate) struct Members<'a, T> {
 }
 
 impl<'a, T> Members<'a, T> {
-    /// The member that is also in `other` and has the least key. The hot loop of every decision:
-    /// one AND a word, one comparison a member, keys side by side.
+    /// Returns the member that is also in `other` and has the smallest key.
+    ///
+    /// This is the hot loop of matching: one AND per word and one comparison per member, over
+    /// contiguous keys.
     pub(crate) fn least<K: Copy + Ord>(self, other: &DenseBits, keys: &[K]) -> Option<(u32, K)> {
         let mut least: Option<(u32, K)> = None;
         for (_, word, bits) in self.words {
@@ -76,14 +80,14 @@ impl<'a, T> Members<'a, T> {
         least
     }
 
-    /// Members that are also in `other`, in order.
+    /// Iterates in order over the members that are also in `other`.
     pub(crate) fn and(self, other: &'a DenseBits) -> impl Iterator<Item = u32> {
         let words = self.words.iter();
         words.flat_map(move |(_, word, bits)| Ones { word: *word, bits: bits & other.word(*word) })
     }
 }
 
-/// A set of small numbers: one bit each.
+/// A dense bit set.
 #[derive(Clone, Default)]
 pub(crate) struct DenseBits {
     words: Vec<u64>,
@@ -98,7 +102,7 @@ impl DenseBits {
         }
     }
 
-    /// Adds a number; whether it was not there.
+    /// Adds a number and returns whether it was absent.
     pub(crate) fn insert(&mut self, number: u32) -> bool {
         let (word, bit) = ((number / 64) as usize, 1 << (number % 64));
         if word >= self.words.len() {
@@ -125,7 +129,7 @@ impl DenseBits {
     }
 }
 
-/// The ones of a word.
+/// An iterator over the set bits of a word.
 struct Ones {
     word: u32,
     bits: u64,
@@ -150,7 +154,7 @@ mod tests {
     use alloc::vec;
 
     #[test]
-    fn members_come_in_order_and_leave_without_a_trace() {
+    fn tiers_iterate_in_order_and_remove_cleanly() {
         let mut tiers = Tiers::default();
         let mut dense = DenseBits::default();
         let all = [(2, 700), (1, 3), (1, 64), (2, 63), (1, 128), (1, 5)];

@@ -18,16 +18,16 @@ use crate::timetable::{Timetable, rules_of};
 pub struct Skill {
     /// Id that agents and queues refer to.
     pub id: SkillId,
-    /// The name people see.
+    /// The display name.
     pub name: Label,
-    /// Revision, one more with each change.
+    /// Revision, incremented on each change.
     pub revision: Revision,
-    /// The latest fields.
+    /// Additional configuration fields.
     pub options: SkillOptions,
 }
 
 impl Skill {
-    /// All that is configured of it.
+    /// Returns the complete configuration.
     pub(crate) fn whole(&self) -> WholeSkill {
         let Self { id, name, revision: _, options } = self.clone();
         WholeSkill { id, name, options }
@@ -51,23 +51,24 @@ impl Entity for Skill {
     }
 }
 
-/// Opening hours in the state.
+/// A calendar of opening hours, with its runtime state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CalendarEntry {
-    /// The calendar as it is configured.
+    /// The calendar's configuration.
     pub config: Calendar,
-    /// Number drawn when the calendar was created.
+    /// Sequence number assigned when the calendar was created.
     pub seq: Seq,
-    /// Revision, one more with each change.
+    /// Revision, incremented on each change.
     pub revision: Revision,
-    /// Time at which people are told that it runs out; none: they were.
+    /// Time at which to warn that the calendar is running out, or `None` if the alarm was already
+    /// raised.
     pub alarm: Option<LogTime>,
-    /// The latest fields.
+    /// Additional configuration fields.
     pub options: CalendarOptions,
 }
 
 impl CalendarEntry {
-    /// All that is configured of it.
+    /// Returns the complete configuration.
     pub(crate) fn whole(
         &self,
         timetables: &BTreeMap<Option<CalendarId>, Timetable>,
@@ -105,7 +106,7 @@ impl Entity for CalendarEntry {
 }
 
 impl Principal {
-    /// All that is given by hand.
+    /// Returns the complete manually assigned configuration.
     pub(crate) fn whole(&self) -> WholePrincipal {
         WholePrincipal {
             id: self.id.clone(),
@@ -132,11 +133,12 @@ impl Entity for Principal {
         out.option(site.as_ref(), |out, s| {
             out.str(s.as_str());
         });
-        // Last, and nothing without any of them: as before there were more than eight roles.
+        // Appended last and omitted when zero, for hash compatibility with states that had at most
+        // eight roles.
         if second != 0 {
             out.u8(second);
         }
-        // There are not so many roles that they could be told like this.
+        // The second role byte never reaches these tag values.
         if let Some(scope) = scope {
             scope.digest(out.u8(255));
         }

@@ -1,12 +1,12 @@
-//! Counts for monitoring: contacts by stage, queues, sites and their agents.
+//! Counts for monitoring: contacts by stage, and agents by queue and site.
 //!
-//! Counting looks at every contact and every agent once, which takes longer than entries may wait.
-//! So it is done on a copy of the tables' page pointers ([`Centre::roll`]), which takes some tens of
-//! microseconds, beside the centre that goes on.
+//! Counting scans every contact and agent, which takes too long to block entries. It therefore runs
+//! concurrently on a fork of the tables ([`Centre::roll`]), which takes tens of microseconds to
+//! create.
 //!
-//! Cost of the count: one look at each contact, and one look-up by id for each queue of each agent.
-//! 100,000 contacts and 10,000 agents of five queues: some 10 ms. While the roll lives, each page that
-//! a command changes is copied once, as with a snapshot.
+//! A count visits each contact once and does one lookup per queue of each agent: about 10 ms for
+//! 100,000 contacts and 10,000 agents with five queues each. While the fork is alive, each page is
+//! copied on its first write, as with a snapshot.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -23,12 +23,12 @@ use crate::site::Site;
 use crate::table::Fork;
 use crate::time::LogTime;
 
-/// The tables that a census is taken from, as they were at one moment. They can be sent to another thread
-/// and counted there.
+/// An immutable fork of the tables needed for a census. It can be sent to and counted on another
+/// thread.
 pub struct Roll {
     now: LogTime,
     settings: Settings,
-    /// Version of the rules.
+    /// The feature level.
     rules: u32,
     contacts: Fork<Contact>,
     agents: Fork<Agent>,
@@ -39,11 +39,11 @@ pub struct Roll {
 /// Counts of the whole centre at one moment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Census {
-    /// Live contacts of all queues, by stage.
+    /// Live contacts in all queues, by stage.
     pub contacts: StageCounts,
-    /// Queues, by id.
+    /// Queues, sorted by id.
     pub queues: Vec<QueueCensus>,
-    /// Sites, by id.
+    /// Sites, sorted by id.
     pub sites: Vec<SiteCensus>,
 }
 
@@ -52,13 +52,14 @@ pub struct Census {
 pub struct QueueCensus {
     /// Id of the queue.
     pub id: QueueId,
-    /// Contacts that are in it, or were answered from it.
+    /// Contacts that are in the queue or were answered from it.
     pub contacts: StageCounts,
-    /// Time at which the contact that has been waiting for longest entered the queue; none: nobody waits.
+    /// Time at which the longest-waiting contact entered the queue, or `None` if no contact is
+    /// waiting.
     pub waiting_since: Option<LogTime>,
-    /// Agents who serve it now.
+    /// The agents currently serving the queue.
     pub agents: AgentCounts,
-    /// Counters of the day.
+    /// Today's counters.
     pub today: QueueCounters,
 }
 
@@ -67,36 +68,36 @@ pub struct QueueCensus {
 pub struct SiteCensus {
     /// Id of the site.
     pub id: SiteId,
-    /// Whether it is in service.
+    /// The site's service state.
     pub state: SiteState,
-    /// Whether it was switched off [as planned](Site::is_off_as_planned).
+    /// Whether the site was shut down [as planned](Site::is_off_as_planned).
     pub off_as_planned: bool,
-    /// Contacts that are queued with their media there.
+    /// Queued contacts whose media is at the site.
     pub waiting: u32,
-    /// Contacts and offers that agents working there have.
+    /// Contacts and offers held by agents at the site.
     pub engaged: u32,
-    /// Agents with sessions there and, of those who are offline, the ones at home there.
+    /// Agents with a session at the site, and offline agents whose home site it is.
     pub agents: AgentCounts,
 }
 
-/// Contacts by stage.
+/// Contact counts by stage.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct StageCounts {
-    /// Callbacks whose time has not come.
+    /// Callbacks that are not due yet.
     pub scheduled: u32,
-    /// Waiting in their place.
+    /// Waiting in a queue.
     pub queued: u32,
-    /// Waiting, with an ingress that is gone.
+    /// Waiting for a lost ingress to return.
     pub stranded: u32,
-    /// Before an agent.
+    /// Offered to an agent.
     pub offered: u32,
-    /// Taken by an agent and not connected yet.
+    /// Accepted by an agent but not yet connected.
     pub accepted: u32,
     /// In conversation with an agent.
     pub connected: u32,
     /// On hold during a conversation.
     pub held: u32,
-    /// Over for the customer, and being wrapped up by the agent.
+    /// In wrap-up.
     pub wrap_up: u32,
 }
 
@@ -115,9 +116,9 @@ impl StageCounts {
         *counter += 1;
     }
 
-    /// Each with its word.
+    /// Returns each count with its stage name.
     pub fn by_word(&self) -> [(&'static str, u32); 8] {
-        // No `..`: a new stage must be told.
+        // No `..`, so that a new stage cannot be omitted.
         let Self { scheduled, queued, stranded, offered, accepted, connected, held, wrap_up } =
             *self;
         [
@@ -132,37 +133,39 @@ impl StageCounts {
         ]
     }
 
-    /// Before an agent, or being connected.
+    /// Returns the number of contacts being offered or connected.
     pub fn before_agents(&self) -> u32 {
         self.offered + self.accepted
     }
 
-    /// Answered and not closed: in conversation, on hold, in wrap-up.
+    /// Returns the number of answered contacts that are connected, on hold or in wrap-up.
     pub fn with_agents(&self) -> u32 {
         self.connected + self.held + self.wrap_up
     }
 }
 
-/// Agents by what they do. Each is counted once, under the first that is true of: unreachable,
-/// offline, busy, then by presence.
+/// Agent counts by state.
+///
+/// Each agent is counted once, in the first category that applies: unreachable, offline, busy, then
+/// by presence.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct AgentCounts {
-    /// Ready, without a contact: they can be offered one.
+    /// Available: ready and without contacts.
     pub ready: u32,
     /// Logged in, with at least one contact or offer.
     pub busy: u32,
-    /// Logged in, not ready, without a contact.
+    /// Logged in, not ready and without contacts.
     pub not_ready: u32,
-    /// Logged in, with a session that is lost.
+    /// Logged in, but the session is lost.
     pub unreachable: u32,
     /// Not logged in.
     pub offline: u32,
-    /// Ready, without a contact, at a site that gets no offers.
+    /// Ready and without contacts, at a site that takes no offers.
     pub out_of_service: u32,
 }
 
 impl AgentCounts {
-    /// `in_service`: whether the agent's site is.
+    /// Counts an agent. `in_service` states whether the agent's site is in service.
     fn count(&mut self, agent: &Agent, in_service: bool) {
         let counter = match agent.presence {
             Presence::Unreachable { .. } => &mut self.unreachable,
@@ -175,7 +178,7 @@ impl AgentCounts {
         *counter += 1;
     }
 
-    /// Each with its word.
+    /// Returns each count with its state name.
     pub fn by_word(&self) -> [(&'static str, u32); 6] {
         let Self { ready, busy, not_ready, unreachable, offline, out_of_service } = *self;
         [
@@ -190,7 +193,7 @@ impl AgentCounts {
 }
 
 impl Centre {
-    /// Takes the tables for a census. Copies one pointer per 32 entities.
+    /// Forks the tables for a census. Copies one pointer per 32 entities.
     pub fn roll(&self) -> Roll {
         Roll {
             now: self.clocks.now,
@@ -205,17 +208,19 @@ impl Centre {
 }
 
 impl Roll {
-    /// Log time at that moment.
+    /// Returns the log time of the fork.
     pub fn now(&self) -> LogTime {
         self.now
     }
 
-    /// Counts. `now`: log time as the reader knows it, for counters that begin anew with the day; the
-    /// last entry may be older.
+    /// Takes the census.
+    ///
+    /// `now` is the caller's estimate of log time, which may be later than the last entry. It
+    /// determines whether daily counters have reset.
     pub fn count(&self, now: LogTime) -> Census {
         let now = now.max(self.now);
         let mut contacts = StageCounts::default();
-        // By slot: contacts know their queue and site by slot, agents theirs by id.
+        // Indexed by slot. Contacts refer to queues and sites by slot, agents by id.
         let mut queues = Vec::new();
         let mut queue_slots = BTreeMap::new();
         for (slot, queue) in self.queues.numbered() {
@@ -244,10 +249,10 @@ impl Roll {
             site_slots.insert(site.id(), slot);
         }
 
-        // Questions to colleagues are no customers.
+        // Consultations are not counted.
         for contact in self.contacts.iter().filter(|contact| contact.is_customer(self.rules)) {
             contacts.count(&contact.stage);
-            // Contacts refer to queues and sites that are there.
+            // A contact's queue and site always exist.
             if let Some(Some(queue)) = queues.get_mut(contact.queue.index()) {
                 queue.contacts.count(&contact.stage);
                 if contact.stage == Stage::Queued {

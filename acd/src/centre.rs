@@ -1,4 +1,4 @@
-//! The state, and how it is read.
+//! The state of the contact centre and its read accessors.
 
 mod hash;
 mod people;
@@ -47,42 +47,43 @@ use crate::trail::AuditTrail;
 use crate::voucher::Voucher;
 use crate::webhook::Webhook;
 
-/// The first life of a cluster.
+/// The epoch of a cluster that has never been recovered.
 pub const FIRST_EPOCH: u64 = 1;
 
-/// The contact centre.
+/// The contact centre state machine.
 ///
-/// A clone goes on exactly as the original would, and neither notices the other. The tables share their pages until
-/// one of the two changes them; only indexes and deadlines are copied at once. With 100,000 contacts that is some 20 MB.
+/// A clone behaves exactly like the original and is independent of it. Tables share their pages
+/// copy-on-write; only indexes and timers are copied eagerly, which is about 20 MB for 100,000
+/// contacts.
 #[derive(Clone, Default)]
 pub struct Centre {
-    // -- What replicas agree on: hashed, and written into snapshots -----------------------------
-    /// The cluster's name; none: not initialised.
+    // -- Replicated state: hashed and written to snapshots ----------------------------------------
+    /// The cluster's name, or `None` before initialisation.
     pub(crate) cluster: Option<Label>,
-    /// Version of the rules that the cluster goes by; 0: not initialised.
+    /// The feature level, or 0 before initialisation.
     pub(crate) version: u32,
-    /// Whether clients own log time.
+    /// Whether clients control log time.
     pub(crate) replay: bool,
     pub(crate) clocks: Clocks,
-    /// The last number drawn.
+    /// The last sequence number assigned.
     pub(crate) last_seq: Seq,
-    /// The number of the node that was added last.
+    /// The id of the most recently added node.
     pub(crate) last_node: u64,
-    /// Revision of who is a member and as what.
+    /// Revision of the membership and node roles.
     pub(crate) members_revision: Revision,
-    /// Tokens to join by: those that are open, and those that ended lately.
+    /// Open and recently ended join tokens.
     pub(crate) tokens: BTreeMap<Seq, IssuedToken>,
-    /// The last new beginning; none: the cluster lives its first life.
+    /// The last recovery, or `None` in the first epoch.
     pub(crate) recovery: Option<Recovery>,
     pub(crate) settings: Settings,
     pub(crate) settings_revision: Revision,
-    /// For how long records are kept.
+    /// Retention periods of records.
     pub(crate) retention: Retention,
-    /// The OpenID provider by which people sign in.
+    /// The OpenID provider for single sign-on.
     pub(crate) provider: Option<Provider>,
-    /// Attributes by which front ends name customers, besides `customer` and `from`.
+    /// Attributes that identify a customer, in addition to `customer` and `from`.
     pub(crate) customer_attributes: Vec<Label>,
-    /// The latest fields of the settings.
+    /// Additional fields of the settings.
     pub(crate) settings_options: SettingsOptions,
     pub(crate) trail: AuditTrail,
     pub(crate) contacts: Table<Contact>,
@@ -93,111 +94,112 @@ pub struct Centre {
     pub(crate) calendars: Table<CalendarEntry>,
     pub(crate) principals: Table<Principal>,
     pub(crate) nodes: BTreeMap<NodeId, Node>,
-    /// Ingresses that have, or once had, streams, and to which nodes.
+    /// The nodes to which each ingress has streams. Empty for an ingress that has lost them all.
     pub(crate) ingresses: BTreeMap<PrincipalId, Vec<NodeId>>,
-    /// Principals of whom certificates were listed or revoked.
+    /// Principals with listed or revoked certificates.
     pub(crate) holders: Table<Holder>,
     pub(crate) closed: ClosedContacts,
     pub(crate) requests: Requests,
-    /// The last drills, by number; at most the last of them goes on.
+    /// Recent drills in id order. Only the last can be running.
     pub(crate) drills: Vec<Drill>,
-    /// Elevations, by number: at least those that are not over.
+    /// Elevations by number. May include expired ones.
     pub(crate) elevations: BTreeMap<Seq, Elevation>,
-    /// Alarms that stand.
+    /// Active alarms.
     pub(crate) alarms: BTreeMap<AlarmId, Alarm>,
-    /// Rules from which opening hours are worked out, by calendar; of none: those of reporting days.
+    /// Recurrence rules by calendar. The key `None` holds those of reporting days.
     pub(crate) timetables: BTreeMap<Option<CalendarId>, Timetable>,
-    /// The lists that agents choose from.
+    /// Reason and disposition codes.
     pub(crate) choices: BTreeMap<(ChoiceList, ChoiceId), ChoiceEntry>,
-    /// The counters since their last record.
+    /// Interval statistics accumulated since they were last recorded.
     pub(crate) tally: Arc<Tally>,
-    /// Customers who are to be forgotten.
+    /// Erased customers.
     pub(crate) erasures: Arc<Erasures>,
-    /// Keys by which people come in.
+    /// SSH keys and API keys.
     pub(crate) ssh_keys: Arc<SshKeys>,
-    /// Sessions of people who signed in: at least those that are not over.
+    /// Sign-in sessions. May include expired ones.
     pub(crate) sign_ins: Table<SignInSession>,
     pub(crate) passwords: Table<Password>,
-    /// Invitations to choose one: at least those that are not over.
+    /// Invitations to choose a password. May include expired ones.
     pub(crate) invitations: Table<Invitation>,
     pub(crate) webhooks: BTreeMap<WebhookId, Webhook>,
-    /// Words of the provider for people: at least those that are good.
+    /// IdP assertions. May include expired ones.
     pub(crate) vouchers: Table<Voucher>,
-    /// The island whose state this is; none: it is that of a cluster.
+    /// The island that this state belongs to, or `None` in a cluster.
     pub(crate) island: Option<OwnIsland>,
-    /// What islands have handed back lately, by epoch.
+    /// Recent island merges, by epoch.
     pub(crate) given_back: BTreeMap<u64, GivenBack>,
     pub(crate) open_lines: OpenLines,
 
-    // -- What this replica keeps of its own ------------------------------------------------------
-    /// The last checkpoint: index and hash. Written into snapshots, not hashed: a replica that
-    /// differed once must be able to say so.
+    // -- Replica-local state ----------------------------------------------------------------------
+    /// Index and hash of the last checkpoint. Stored in snapshots so that a replica can still
+    /// report a past divergence, but not hashed.
     pub(crate) checkpoint: Option<(u64, u128)>,
 
-    // -- What follows from the above: rebuilt after a restore -------------------------------------
+    // -- Derived state: rebuilt after a restore ---------------------------------------------------
     pub(crate) timers: Timers,
     pub(crate) matcher: Matcher,
-    /// Lists that agents share.
+    /// Interned agent profiles.
     pub(crate) profiles: Profiles,
-    /// Agents who still wrap up contacts that they have passed on.
+    /// Agents in wrap-up for transferred contacts, by offer token.
     pub(crate) passed_on: BTreeMap<OfferToken, Slot<Agent>>,
     pub(crate) calls: Calls,
     pub(crate) phones: Phones,
 
-    // -- While an entry is being applied ----------------------------------------------------------
+    // -- Scratch state for the current entry ------------------------------------------------------
     pub(crate) entry: EntryProgress,
     pub(crate) events: Vec<Event>,
-    /// The tally that this entry has ended, for the records.
+    /// Interval statistics completed by this entry, for the records.
     pub(crate) tallied: Option<Box<Tally>>,
-    /// The parts of long ways that this entry has taken out, for the records.
+    /// History chunks split off by this entry, for the records.
     pub(crate) passages: Vec<Amendment>,
     pub(crate) digest: Digest,
-    /// The principal who asked last, if they have roles by hand.
+    /// The most recent sender, if it has manually assigned roles.
     pub(crate) asker: Option<Slot<Principal>>,
-    /// The contact that was found last while a command was read. It may be closed by now, and its slot that of another
-    /// one.
+    /// The contact last found while decoding a command. It may since have been closed and its slot
+    /// reused.
     pub(crate) subject: Option<Slot<Contact>>,
-    /// Agents whose standing may have changed, and whether their class may have.
+    /// Agents whose availability or rank may have changed, each with whether its class may have
+    /// too.
     pub(crate) touched: Vec<(Slot<Agent>, bool)>,
-    /// Agents who became free for something.
+    /// Agents who gained availability.
     pub(crate) gained: Vec<Slot<Agent>>,
-    /// Contacts to find an agent for.
+    /// Contacts that need matching.
     pub(crate) to_match: Vec<Slot<Contact>>,
     /// Sites that may have finished draining.
     pub(crate) to_finish: Vec<Slot<Site>>,
-    /// Something was deleted: classes in which nobody is are forgotten.
+    /// Whether to drop empty matching classes because an object was deleted.
     pub(crate) forget_classes: bool,
 
-    /// A bug put in on purpose.
+    /// A deliberately injected bug, for mutation tests.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     pub(crate) mutation: Option<crate::Mutation>,
 }
 
-/// Progress in the entry that is being applied.
+/// Progress of the entry being applied.
 #[derive(Clone, Default)]
 pub(crate) struct EntryProgress {
     pub(crate) index: u64,
-    /// Log time of the entry before.
+    /// Log time of the previous entry.
     pub(crate) previous: LogTime,
-    /// Commands before the present one.
+    /// Number of commands applied so far.
     pub(crate) commands: u32,
     /// Whether due deadlines have fired.
     pub(crate) fired: bool,
-    /// The agent whose state the present command sets, and the supervisor who sent it.
+    /// The agent whose state the current command sets, and the supervisor who sent the command.
     pub(crate) setter: Option<(AgentId, PrincipalId)>,
     /// Set while a command that reports an earlier event is applied.
     pub(crate) late: crate::apply::late_events::LateEvent,
-    /// The numbers that the receiving node completed for the present command.
+    /// The phone numbers that the receiving node completed for the current command.
     pub(crate) numbers: Vec<crate::command::CompletedNumber>,
 }
 
 impl Centre {
-    /// A contact centre that is not initialised yet.
+    /// Creates an uninitialised contact centre.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Makes room, so that tables do not grow (and pause) under load.
+    /// Reserves table capacity to avoid pauses for growth under load.
     pub fn reserve(&mut self, contacts: usize, agents: usize) {
         self.contacts.reserve(contacts);
         self.agents.reserve(agents);
@@ -205,138 +207,136 @@ impl Centre {
 
     // -- Reads --------------------------------------------------------------------------------------
 
-    /// The cluster's name; none: not initialised.
+    /// Returns the cluster's name, or `None` before initialisation.
     pub fn cluster(&self) -> Option<&Label> {
         self.cluster.as_ref()
     }
 
-    /// Version of the rules that the cluster goes by; 0: not initialised.
+    /// Returns the feature level, or 0 before initialisation.
     pub fn version(&self) -> u32 {
         self.version
     }
 
-    /// Whether what this version of the rules brought is in force.
+    /// Returns whether the feature level is at least `version`.
     pub(crate) fn goes_by(&self, version: u32) -> bool {
         self.version >= version
     }
 
-    /// Log time: the stamp of the last entry.
+    /// Returns log time, which is the timestamp of the last entry.
     pub fn now(&self) -> LogTime {
         self.clocks.now
     }
 
-    /// Both readings of time.
+    /// Returns the log and attended clocks.
     pub fn clocks(&self) -> Clocks {
         self.clocks
     }
 
-    /// The next deadline, in log time. The leader proposes a `Tick` for it when nothing else happens.
+    /// Returns the next deadline in log time. An otherwise idle leader proposes a `Tick` for it.
     pub fn next_deadline(&self) -> Option<LogTime> {
         self.timers.next(self.clocks).filter(|_| !self.is_over())
     }
 
-    /// The checkpoint this replica keeps: index and state hash there.
+    /// Returns the index and state hash of this replica's last checkpoint.
     pub fn checkpoint(&self) -> Option<(u64, u128)> {
         self.checkpoint
     }
 
-    /// Whether clients own log time.
+    /// Returns whether clients control log time.
     pub fn is_replay(&self) -> bool {
         self.replay
     }
 
-    /// The number of the node that was added last; 0: none yet. It only rises, also when nodes are
-    /// removed: no number is given twice.
+    /// Returns the id of the most recently added node, or 0 if there is none. Ids are never reused,
+    /// even after a node is removed.
     pub fn last_node(&self) -> u64 {
         self.last_node
     }
 
-    /// The members, by number, and where they are.
+    /// Iterates over the member ids and their sites, in id order.
     pub fn nodes(&self) -> impl Iterator<Item = (NodeId, &SiteId)> {
         self.nodes.values().map(|node| (node.id, &self.sites.get(node.site).config.id))
     }
 
-    /// A member, by number.
+    /// Looks up a member.
     pub fn node(&self, node: NodeId) -> Option<&Node> {
         self.nodes.get(&node)
     }
 
-    /// The members with their sites, by number.
+    /// Iterates over the members and their sites, in id order.
     pub fn members(&self) -> impl Iterator<Item = (&Node, &SiteId)> {
         self.nodes.values().map(|node| (node, &self.sites.get(node.site).config.id))
     }
 
-    /// Revision of who is a member and as what: 0 before there is any, and one more with each
-    /// change.
+    /// Returns the membership revision, which starts at 0 and is incremented on each change.
     pub fn members_revision(&self) -> Revision {
         self.members_revision
     }
 
-    /// The last new beginning after a loss of the quorum or from a backup; none: there was none.
+    /// Returns the last recovery from quorum loss or from a backup, if any.
     pub fn recovery(&self) -> Option<Recovery> {
         self.recovery
     }
 
-    /// The life of the cluster: [`FIRST_EPOCH`], or a random number since its last new beginning. What
-    /// was remembered of places in the log of another life means nothing in this one.
+    /// Returns the cluster's epoch: [`FIRST_EPOCH`], or the random number chosen at the last
+    /// recovery. Log positions from another epoch are meaningless.
     pub fn epoch(&self) -> u64 {
         self.recovery.map_or(FIRST_EPOCH, |recovery| recovery.epoch)
     }
 
-    /// Tokens to join by, in the order in which they were issued: those that are open, and those
-    /// that ended lately.
+    /// Iterates over open and recently ended join tokens, in order of issue.
     pub fn tokens(&self) -> impl Iterator<Item = &JoinToken> {
         self.tokens.values().map(|issued| &issued.token)
     }
 
-    /// The last drills, by number.
+    /// Returns recent drills in id order.
     pub fn drills(&self) -> &[Drill] {
         &self.drills
     }
 
-    /// One of the last drills, by number.
+    /// Looks up a recent drill.
     pub fn drill(&self, id: DrillId) -> Option<&Drill> {
         self.drills.iter().find(|drill| drill.id == id)
     }
 
-    /// The drill that goes on: failing or recovering.
+    /// Returns the drill that is in its failure or recovery phase, if any.
     pub fn running_drill(&self) -> Option<&Drill> {
         self.drills.last().filter(|drill| drill.ended.is_none())
     }
 
-    /// The drill for which a city is lost at this moment.
+    /// Returns the drill that is in its failure phase, if any.
     pub fn failing_drill(&self) -> Option<&Drill> {
         self.running_drill().filter(|drill| drill.phase(self.now()) == Phase::Failing)
     }
 
-    /// Whether agents have live sessions on this node, or front ends streams to it. Looks at every
-    /// agent.
+    /// Returns whether `node` has live agent sessions or ingress streams. Scans all agents.
     pub fn has_connections(&self, node: NodeId) -> bool {
         self.ingresses.values().any(|nodes| nodes.contains(&node))
             || self.agents.iter().any(|a| a.live_session().is_some_and(|s| s.node == node))
     }
 
-    /// The settings of the centre.
+    /// Returns the settings of the centre.
     pub fn settings(&self) -> &Settings {
         &self.settings
     }
 
-    /// For how long records are kept.
+    /// Returns the retention periods of records.
     pub fn retention(&self) -> Retention {
         self.retention
     }
 
-    /// The OpenID provider by which people sign in; none: they do not.
+    /// Returns the OpenID provider for single sign-on, if one is configured.
     pub fn provider(&self) -> Option<&Provider> {
         self.provider.as_ref()
     }
 
-    /// Attributes by which front ends name customers, besides `customer` and `from`.
+    /// Returns the attributes that identify a customer, in addition to `customer` and `from`.
     pub fn customer_attributes(&self) -> &[Label] {
         &self.customer_attributes
     }
 
-    /// How telephone numbers are dialled: at the sites that say so themselves, and at all others.
+    /// Iterates over the site-specific numbering plans, followed by the default plan with site
+    /// `None`.
     pub fn number_plans(&self) -> impl Iterator<Item = (Option<&SiteId>, &NumberPlan)> {
         let own = self.sites.iter().filter_map(|site| {
             let plan = site.options.numbers.as_ref()?;
@@ -345,106 +345,106 @@ impl Centre {
         own.chain(self.settings_options.numbers.as_ref().map(|plan| (None, plan)))
     }
 
-    /// Whether new contacts have this number of their customer in full, at one site at least.
+    /// Returns whether any numbering plan expands `number` to its full form.
     pub fn completes(&self, number: &str) -> bool {
         self.number_plans().any(|(_, plan)| plan.in_full(number).is_some())
     }
 
-    /// Which act of administration is the last one, and who has the acts kept for less long.
+    /// Returns the audit log's state: its latest entry, and who shortened its retention.
     pub fn trail(&self) -> &AuditTrail {
         &self.trail
     }
 
-    /// Revision of the settings.
+    /// Returns the revision of the settings.
     pub fn settings_revision(&self) -> Revision {
         self.settings_revision
     }
 
-    /// A live contact.
+    /// Looks up a live contact.
     pub fn contact(&self, id: &ContactId) -> Option<&Contact> {
         self.contacts.by_key(id.as_str())
     }
 
-    /// A contact that was closed a short while ago.
+    /// Looks up a recently closed contact.
     pub fn closed_contact(&self, id: &ContactId) -> Option<&ClosedContact> {
         self.closed.find(id)
     }
 
-    /// An agent on the roster.
+    /// Looks up an agent.
     pub fn agent(&self, id: &AgentId) -> Option<&Agent> {
         self.agents.by_key(id.as_str())
     }
 
-    /// A configured queue.
+    /// Looks up a queue.
     pub fn queue(&self, id: &QueueId) -> Option<&Queue> {
         self.queues.by_key(id.as_str())
     }
 
-    /// A configured site.
+    /// Looks up a site.
     pub fn site(&self, id: &SiteId) -> Option<&Site> {
         self.sites.by_key(id.as_str())
     }
 
-    /// Alarms that stand: those that are not shelved first, the oldest first.
+    /// Returns the active alarms, unshelved before shelved and then oldest first.
     pub fn alarms(&self) -> Vec<&Alarm> {
         let mut all: Vec<&Alarm> = self.alarms.values().collect();
-        // Of equals the one whose id is first: the sort is stable.
+        // The sort is stable, so ties stay in id order.
         all.sort_by_key(|alarm| (alarm.is_shelved(self.clocks.now), alarm.since));
         all
     }
 
-    /// Timetables that are extended by rules: reporting days, then calendars by id.
+    /// Iterates over the rule-based timetables: reporting days, then calendars by id.
     pub fn timetables(&self) -> impl Iterator<Item = &Timetable> {
         self.timetables.values()
     }
 
-    /// The entries that agents choose from, by list and id.
+    /// Iterates over the reason and disposition codes, sorted by list and id.
     pub fn choices(&self) -> impl Iterator<Item = &ChoiceEntry> {
         self.choices.values()
     }
 
-    /// The counters since their last record.
+    /// Returns the interval statistics accumulated since they were last recorded.
     pub fn tally(&self) -> &Arc<Tally> {
         &self.tally
     }
 
-    /// Customers who are to be forgotten.
+    /// Returns the erased customers.
     pub fn erasures(&self) -> &Arc<Erasures> {
         &self.erasures
     }
 
-    /// Webhooks, by id.
+    /// Iterates over the webhooks in id order.
     pub fn webhooks(&self) -> impl Iterator<Item = &Webhook> {
         self.webhooks.values()
     }
 
-    /// The opening hours of a calendar, with their revision.
+    /// Looks up a calendar and its revision.
     pub fn calendar(&self, id: &CalendarId) -> Option<(&Calendar, Revision)> {
         self.calendars.by_key(id.as_str()).map(|entry| (&entry.config, entry.revision))
     }
 
-    /// Ingresses that have, or once had, streams, with the nodes to which they have some, by number.
+    /// Iterates over the ingresses that have or had streams, each with its sorted list of nodes.
     pub fn ingresses(&self) -> impl Iterator<Item = (&PrincipalId, &[NodeId])> {
         self.ingresses.iter().map(|(ingress, nodes)| (ingress, nodes.as_slice()))
     }
 
-    /// The first answer to an act of administration; none: it was not carried out, or is older than
-    /// [`crate::limits::REQUEST_WINDOW`].
+    /// Returns the original reply to an administrative request, or `None` if the request was not
+    /// executed or is older than [`crate::limits::REQUEST_WINDOW`].
     pub fn first_answer(&self, id: RequestId) -> Option<&FirstAnswer> {
         self.requests.find(id)
     }
 
-    /// The nodes to which an ingress has streams, by number.
+    /// Returns the nodes to which an ingress has streams, sorted by id.
     pub fn streams_of(&self, ingress: &PrincipalId) -> &[NodeId] {
         self.ingresses.get(ingress).map_or(&[], Vec::as_slice)
     }
 
-    /// Live contacts, agents, queues and sites.
+    /// Returns the numbers of live contacts, agents, queues and sites.
     pub fn counts(&self) -> (usize, usize, usize, usize) {
         (self.contacts.len(), self.agents.len(), self.queues.len(), self.sites.len())
     }
 
-    /// The tables, for reads that need more than one object. Their iteration order means nothing.
+    /// Returns the tables, for reads that span several objects. Their iteration order is arbitrary.
     pub fn tables(&self) -> Tables<'_> {
         Tables {
             contacts: &self.contacts,
@@ -454,25 +454,25 @@ impl Centre {
         }
     }
 
-    // -- Shared by everything that changes the state -------------------------------------------------
+    // -- Helpers for command handlers -------------------------------------------------------------
 
     pub(crate) fn contact_names(&self) -> ContactNames<'_> {
         ContactNames { queues: &self.queues, agents: &self.agents, sites: &self.sites }
     }
 
-    /// The part of the state that decisions read.
+    /// Returns the part of the state that matching reads.
     pub(crate) fn view(&self) -> View<'_> {
         view!(self)
     }
 
-    /// Draws a number.
+    /// Assigns the next sequence number.
     pub(crate) fn next_seq(&mut self) -> Seq {
         self.last_seq.0 += 1;
         self.last_seq
     }
 }
 
-/// The tables, for reads that need more than one object.
+/// A view of the tables, for reads that span several objects.
 #[derive(Clone, Copy)]
 pub struct Tables<'a> {
     pub(crate) contacts: &'a Table<Contact>,
@@ -482,42 +482,42 @@ pub struct Tables<'a> {
 }
 
 impl<'a> Tables<'a> {
-    /// Live contacts, in no order that means anything.
+    /// Iterates over live contacts in arbitrary order.
     pub fn contacts(self) -> impl Iterator<Item = &'a Contact> {
         self.contacts.iter()
     }
 
-    /// Agents, in no order that means anything.
+    /// Iterates over agents in arbitrary order.
     pub fn agents(self) -> impl Iterator<Item = &'a Agent> {
         self.agents.iter()
     }
 
-    /// Queues, in no order that means anything.
+    /// Iterates over queues in arbitrary order.
     pub fn queues(self) -> impl Iterator<Item = &'a Queue> {
         self.queues.iter()
     }
 
-    /// Sites, in no order that means anything.
+    /// Iterates over sites in arbitrary order.
     pub fn sites(self) -> impl Iterator<Item = &'a Site> {
         self.sites.iter()
     }
 
-    /// An agent's offers and contacts, in the order they came.
+    /// Iterates over an agent's offers and contacts in arrival order.
     pub fn work_of(self, agent: &'a Agent) -> impl Iterator<Item = &'a Contact> {
         agent.work.iter().map(move |contact| self.contacts.get(*contact))
     }
 
-    /// The agent an offer is with.
+    /// Returns the agent in `slot`.
     pub fn agent(self, slot: Slot<Agent>) -> &'a Agent {
         self.agents.get(slot)
     }
 
-    /// The queue a contact is in.
+    /// Returns the queue in `slot`.
     pub fn queue(self, slot: Slot<Queue>) -> &'a Queue {
         self.queues.get(slot)
     }
 
-    /// A site that an entity refers to.
+    /// Returns the site in `slot`.
     pub fn site(self, slot: Slot<Site>) -> &'a Site {
         self.sites.get(slot)
     }

@@ -1,30 +1,30 @@
-//! Kinds of contacts, and how many of each an agent may have at once.
+//! Contact channels, and the media by which agent capacity is measured.
 
 /// The kind of a contact.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(u8)]
 pub enum Channel {
-    /// A telephone call: somebody is on the line.
+    /// A live telephone call.
     Voice = 0,
-    /// A chat: somebody is at the keyboard.
+    /// A live chat.
     Chat = 1,
-    /// An e-mail, answered when there is time.
+    /// An e-mail, which may be answered later.
     Email = 2,
     /// A message (SMS, messenger) that may be answered later.
     Message = 3,
-    /// A call that the centre makes back; it uses the agent's voice capacity.
+    /// A callback to a customer. Uses the agent's voice capacity.
     Callback = 4,
-    /// A call that an agent makes to a customer. Nobody puts it in, and no queue lists it: one that takes calls lets its
-    /// agents call.
+    /// An outbound call from an agent. It is never enqueued or listed in a queue's channels; any
+    /// voice queue allows it.
     Outgoing = 5,
 }
 
 impl Channel {
-    /// All channels by which customers come, in order: those that queues take.
+    /// All channels that a queue can take, in order.
     pub const ALL: [Self; 5] =
         [Self::Voice, Self::Chat, Self::Email, Self::Message, Self::Callback];
 
-    /// The word for it.
+    /// Returns the name of this channel.
     pub fn word(self) -> &'static str {
         match self {
             Self::Voice => "voice",
@@ -36,7 +36,7 @@ impl Channel {
         }
     }
 
-    /// The medium it occupies at the agent's desk.
+    /// Returns the medium whose capacity this channel uses.
     pub fn medium(self) -> Medium {
         match self {
             Self::Voice | Self::Callback | Self::Outgoing => Medium::Voice,
@@ -46,23 +46,23 @@ impl Channel {
         }
     }
 
-    /// Whether the front end has to connect customer and agent after the agent accepted.
+    /// Returns whether the ingress must bridge customer and agent after the agent accepts.
     pub fn needs_bridging(self) -> bool {
         matches!(self, Self::Voice | Self::Callback | Self::Outgoing)
     }
 
-    /// Whether the contact cannot go on without its ingress: somebody's call or chat lives
-    /// there, or a call has to be made from there. Mail and messages wait by themselves.
+    /// Returns whether the contact depends on its ingress, which carries the call or chat or must
+    /// place the call. E-mails and messages do not.
     pub fn needs_ingress(self) -> bool {
         matches!(self, Self::Voice | Self::Chat | Self::Callback | Self::Outgoing)
     }
 }
 
-/// The medium that a contact occupies at an agent's desk: the unit of capacity.
+/// The unit of agent capacity that a contact occupies.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(u8)]
 pub enum Medium {
-    /// Calls in and out, and callbacks.
+    /// Inbound calls, outbound calls and callbacks.
     Voice = 0,
     /// Chats.
     Chat = 1,
@@ -78,7 +78,7 @@ impl Medium {
     /// All media, in order.
     pub const ALL: [Self; Self::COUNT] = [Self::Voice, Self::Chat, Self::Email, Self::Message];
 
-    /// Position in arrays that have one element a medium.
+    /// Returns the index into per-medium arrays.
     pub fn index(self) -> usize {
         self as usize
     }
@@ -94,34 +94,34 @@ macro_rules! small_set {
             /// The empty set.
             pub const NONE: Self = Self(0);
 
-            /// A set of these.
+            /// Creates a set from `items`.
             pub fn of(items: &[$item]) -> Self {
                 Self(items.iter().fold(0, |bits, item| bits | 1 << *item as u8))
             }
 
-            /// Whether it is in the set.
+            /// Returns whether the set contains `item`.
             pub fn contains(self, item: $item) -> bool {
                 self.0 & (1 << item as u8) != 0
             }
 
-            /// The set with it.
+            /// Returns the set with `item` added.
             #[must_use]
             pub fn with(self, item: $item) -> Self {
                 Self(self.0 | 1 << item as u8)
             }
 
-            /// The set without it.
+            /// Returns the set with `item` removed.
             #[must_use]
             pub fn without(self, item: $item) -> Self {
                 Self(self.0 & !(1 << item as u8))
             }
 
-            /// Whether it has no member.
+            /// Returns whether the set is empty.
             pub fn is_empty(self) -> bool {
                 self.0 == 0
             }
 
-            /// Its members, in order.
+            /// Iterates over the members in order.
             pub fn iter(self) -> impl Iterator<Item = $item> {
                 <$item>::ALL.into_iter().filter(move |item| self.contains(*item))
             }

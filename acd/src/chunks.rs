@@ -1,7 +1,7 @@
-//! A list that grows at one end and is forgotten from the other, and can be forked.
+//! A FIFO list that is cheap to fork.
 //!
-//! Values lie in chunks behind `Arc`. Cloning the list copies the chunk pointers, 1,563 of them
-//! for 100,000 values; a chunk that grows while a clone lives is copied first.
+//! Values are stored in chunks behind `Arc`. Cloning copies only the chunk pointers (1,563 for
+//! 100,000 values), and a shared chunk is copied on write.
 
 use alloc::collections::VecDeque;
 use alloc::sync::Arc;
@@ -9,14 +9,14 @@ use alloc::vec::Vec;
 
 use crate::shared::own;
 
-/// Values per chunk: copying one takes a few microseconds.
+/// Values per chunk. Copying a chunk takes a few microseconds.
 const CHUNK: u64 = 64;
 
-/// The list. A value's position is counted from the first value ever pushed.
+/// A chunked FIFO list. Positions count from the first value ever pushed.
 #[derive(Clone, Debug)]
 pub struct Chunks<T> {
     chunks: VecDeque<Arc<Vec<T>>>,
-    /// Position of the first value; what its chunk holds before it is forgotten.
+    /// Position of the first value. Earlier values in its chunk are logically removed.
     first: u64,
     /// Position of the next value.
     next: u64,
@@ -53,27 +53,26 @@ impl<T: Clone> Extend<T> for Chunks<T> {
 }
 
 impl<T> Chunks<T> {
-    /// The number of values.
+    /// Returns the number of values.
     pub fn len(&self) -> usize {
         (self.next - self.first) as usize
     }
 
-    /// Whether there is none.
+    /// Returns whether the list is empty.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// The first value.
     pub(crate) fn first(&self) -> Option<&T> {
         self.get(self.first)
     }
 
-    /// Whether there is still a value at a position.
+    /// Returns whether the value at `position` is still present.
     pub(crate) fn has(&self, position: u64) -> bool {
         (self.first..self.next).contains(&position)
     }
 
-    /// The value at a position, if it is still there.
+    /// Returns the value at `position` if it is still present.
     pub(crate) fn get(&self, position: u64) -> Option<&T> {
         if !self.has(position) {
             return None;
@@ -82,7 +81,7 @@ impl<T> Chunks<T> {
         chunk.get((position % CHUNK) as usize)
     }
 
-    /// Forgets the first value.
+    /// Removes the first value.
     pub(crate) fn forget_first(&mut self) {
         if self.first == self.next {
             return;
@@ -93,7 +92,7 @@ impl<T> Chunks<T> {
         }
     }
 
-    /// All values, in order.
+    /// Iterates over all values in order.
     pub fn iter(&self) -> impl Iterator<Item = &T> {
         let forgotten = (self.first % CHUNK) as usize;
         self.chunks.iter().flat_map(|chunk| chunk.iter()).skip(forgotten)
@@ -101,7 +100,7 @@ impl<T> Chunks<T> {
 }
 
 impl<T: Clone> Chunks<T> {
-    /// The value at a position, to change it.
+    /// Returns the value at `position` mutably, copying its chunk if shared.
     pub(crate) fn get_mut(&mut self, position: u64) -> Option<&mut T> {
         if !self.has(position) {
             return None;
@@ -110,7 +109,7 @@ impl<T: Clone> Chunks<T> {
         own(chunk).get_mut((position % CHUNK) as usize)
     }
 
-    /// Adds a value at the end; its position.
+    /// Appends a value and returns its position.
     pub(crate) fn push(&mut self, value: T) -> u64 {
         let position = self.next;
         if position.is_multiple_of(CHUNK) {
@@ -134,7 +133,7 @@ mod tests {
     }
 
     #[test]
-    fn positions_stay_what_they_are_while_the_list_moves_on() {
+    fn positions_are_stable_across_pushes_and_removals() {
         let mut list = Chunks::default();
         for n in 0..1_000 {
             assert_eq!(list.push(n), n);
@@ -151,7 +150,7 @@ mod tests {
     }
 
     #[test]
-    fn a_list_that_became_empty_goes_on() {
+    fn emptied_list_accepts_new_values() {
         for count in [1, 63, 64, 65, 128] {
             let mut list = Chunks::default();
             (0..count).for_each(|n| {
@@ -165,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn a_clone_stays_as_it_was() {
+    fn clone_is_unaffected_by_later_changes() {
         let mut list = Chunks::default();
         (0..100).for_each(|n| {
             list.push(n);

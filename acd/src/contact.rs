@@ -1,15 +1,15 @@
-//! A contact: one thing a customer wants, from its arrival until it is closed.
+//! Contacts, each of which is one customer interaction from arrival to close.
 //!
 //! ```text
 //!             ┌───────── decline / RONA / agent lost / not bridged ─────────┐
 //! enqueue → Queued → Offered → Accepted → Connected ⇄ Held → WrapUp → closed
 //!             │         │      (connecting)   └ transfer → Queued (keeps its arrival)
 //!             ├ abandon / max wait / overflow / reject → closed
-//!             ├ Scheduled (a callback whose time has not come)
-//!             └ Stranded (its ingress is gone; keeps its place, is not offered)
+//!             ├ Scheduled (a callback that is not due yet)
+//!             └ Stranded (ingress lost; keeps its queue position, is not offered)
 //! ```
 //!
-//! Every stage has somebody who ends it and a deadline that ends it if they do not.
+//! Each stage is normally ended by one of the parties, and otherwise by a deadline.
 
 mod details;
 
@@ -31,19 +31,20 @@ use crate::text::{Attributes, Notes};
 use crate::time::{AttendedTime, LogTime, Millis};
 use crate::way::Way;
 
-/// Position of a contact among others: effective arrival, then number. Smaller is earlier.
+/// A contact's queue position, ordered by effective arrival and then sequence number. Smaller is
+/// earlier.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct QueuePosition {
-    /// Arrival less head starts, in ms of log time. Below zero with strict priority.
+    /// Arrival time minus head starts, in ms of log time. Negative with strict priority.
     pub effective: i64,
-    /// The contact's number.
+    /// The contact's sequence number.
     pub seq: Seq,
 }
 
 impl QueuePosition {
-    /// In one number, which is compared at once.
+    /// Packs the position into one integer for a single comparison.
     fn rank(self) -> u128 {
-        // With the sign turned, what is below zero comes first.
+        // Flip the sign bit so that negative values sort first.
         let effective = (self.effective ^ i64::MIN) as u64;
         u128::from(effective) << 64 | u128::from(self.seq.0)
     }
@@ -61,82 +62,82 @@ impl Ord for QueuePosition {
     }
 }
 
-/// Its name in the first release.
+/// Compatibility alias for the name used in the first release.
 pub use self::QueuePosition as Place;
 
-/// The offer by which a contact is with an agent.
+/// The offer under which an agent has a contact.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Engagement {
-    /// The offer's number, its fence: commands that carry another one are refused.
+    /// The offer's fencing token. Commands with a different token are rejected.
     pub token: OfferToken,
-    /// The agent it is with.
+    /// The agent who has the contact.
     pub agent: Slot<Agent>,
-    /// The site the agent worked at then.
+    /// The agent's site at the time of the offer.
     pub site: Slot<Site>,
     /// Time of the offer.
     pub offered: LogTime,
-    /// The keys by which this agent won.
+    /// The routing criteria that selected this agent.
     pub reason: OfferReason,
 }
 
-/// Stage in the life of a contact.
+/// A stage in a contact's life cycle.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stage {
-    /// A callback whose time has not come.
+    /// A callback that is not due yet.
     Scheduled {
-        /// Time from which it waits.
+        /// Time at which it starts waiting.
         until: LogTime,
     },
-    /// Waiting in its place.
+    /// Waiting in a queue.
     Queued,
-    /// Its ingress is gone.
+    /// Waiting for a lost ingress to return.
     Stranded {
-        /// End of the time in which its ingress may come back.
+        /// The deadline for the ingress to return.
         deadline: AttendedTime,
     },
-    /// Before an agent.
+    /// Offered to an agent.
     Offered {
         /// The offer and its agent.
         with: Engagement,
-        /// End of the time to answer.
+        /// The deadline for answering.
         deadline: AttendedTime,
     },
-    /// The agent takes it; the front end connects the two.
+    /// Accepted by the agent and being bridged by the ingress.
     Accepted {
         /// The offer and its agent.
         with: Engagement,
-        /// End of the time to connect them.
+        /// The deadline for bridging.
         deadline: AttendedTime,
     },
     /// Customer and agent are in conversation.
     Connected {
         /// The offer and its agent.
         with: Engagement,
-        /// End of the longest conversation, or sooner as an orphan.
+        /// The end of the maximum conversation length, or earlier for an orphan.
         deadline: AttendedTime,
     },
     /// The customer is on hold.
     Held {
         /// The offer and its agent.
         with: Engagement,
-        /// Beginning of the hold.
+        /// Start of the hold.
         since: LogTime,
-        /// The same as while connected.
+        /// The conversation's deadline, as in `Connected`.
         deadline: AttendedTime,
     },
-    /// The agent wraps up.
+    /// The agent is in wrap-up.
     WrapUp {
         /// The offer and its agent.
         with: Engagement,
         /// End of the conversation.
         since: LogTime,
-        /// Time at which wrap-up ends by itself.
+        /// Time at which wrap-up ends automatically.
         deadline: AttendedTime,
     },
 }
 
 impl Stage {
-    /// The word for it.
+    /// Returns the name of this stage.
     pub fn word(&self) -> &'static str {
         match self {
             Self::Scheduled { .. } => "scheduled",
@@ -150,7 +151,7 @@ impl Stage {
         }
     }
 
-    /// The offer it is with an agent by.
+    /// Returns the offer under which an agent has the contact, if any.
     pub fn engagement(&self) -> Option<Engagement> {
         match self {
             Self::Scheduled { .. } | Self::Queued | Self::Stranded { .. } => None,
@@ -162,7 +163,7 @@ impl Stage {
         }
     }
 
-    /// The same, to be changed.
+    /// Mutable version of `engagement`.
     pub(crate) fn engagement_mut(&mut self) -> Option<&mut Engagement> {
         match self {
             Self::Scheduled { .. } | Self::Queued | Self::Stranded { .. } => None,
@@ -174,7 +175,7 @@ impl Stage {
         }
     }
 
-    /// The deadline that ends it if nobody does.
+    /// Returns the deadline at which the stage times out.
     pub fn deadline(&self) -> Option<AttendedTime> {
         match self {
             Self::Scheduled { .. } | Self::Queued => None,
@@ -187,138 +188,140 @@ impl Stage {
         }
     }
 
-    /// Whether customer and agent have been connected.
+    /// Returns whether customer and agent have been connected.
     pub fn is_live(&self) -> bool {
         matches!(self, Self::Connected { .. } | Self::Held { .. } | Self::WrapUp { .. })
     }
 
-    /// Whether a customer counts in the length of the queue: they have not been answered, and want to be by
-    /// now.
+    /// Returns whether the stage counts towards the queue length: unanswered and not scheduled for
+    /// later.
     pub fn is_in_line(&self) -> bool {
         !self.is_live() && !matches!(self, Self::Scheduled { .. })
     }
 
-    /// Whether it is not with an agent.
+    /// Returns whether no agent has the contact or an offer for it.
     pub fn is_waiting(&self) -> bool {
         self.engagement().is_none()
     }
 }
 
-/// An offer that came to nothing.
+/// An offer that has ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PastOffer {
-    /// The offer's number.
+    /// The offer's token.
     pub token: OfferToken,
     /// The agent who was offered the contact.
     pub agent: AgentId,
-    /// Time at which it was made.
+    /// Time of the offer.
     pub offered: LogTime,
-    /// Time at which it ended.
+    /// Time at which the offer ended.
     pub ended: LogTime,
-    /// Reason for its end.
+    /// Why the offer ended.
     pub end: OfferEnd,
-    /// The keys by which this agent won.
+    /// The routing criteria that selected this agent.
     pub reason: OfferReason,
-    /// Until when this agent is not offered this contact again; none: no such rule.
+    /// End of the cool-down in which this agent is not offered the contact again, if any.
     pub excluded_until: Option<LogTime>,
 }
 
-/// Waiting for one agent.
+/// A contact's preference for one agent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Preferred {
-    /// The one agent it waits for.
+    /// The preferred agent.
     pub agent: AgentId,
-    /// Until when, while the agent is busy.
+    /// Time until which the contact waits while the agent is busy.
     pub until: LogTime,
 }
 
-/// A live contact: a call, a chat, an e-mail …
+/// A live contact, such as a call, chat or e-mail.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Contact {
-    /// Id from the ingress.
+    /// The id assigned by the ingress.
     pub id: ContactId,
-    /// Number drawn at its arrival: it orders contacts with equal effective arrival.
+    /// Sequence number assigned on arrival. Orders contacts with equal effective arrival.
     pub seq: Seq,
-    /// Call, chat, e-mail …
+    /// The contact's channel.
     pub channel: Channel,
     /// Priority, as enqueued.
     pub priority: Priority,
-    /// The queue it is in, or was answered from.
+    /// The queue that the contact is in, or was answered from.
     pub queue: Slot<Queue>,
-    /// The site where its media is.
+    /// The site of the contact's media.
     pub site: Slot<Site>,
-    /// The front end that enqueued it, its owner.
+    /// The ingress that enqueued and owns the contact.
     pub ingress: PrincipalId,
-    /// Skills it needs in every step.
+    /// Skills required in every routing step.
     pub requirements: Requirements,
     /// Attributes for the agent's desktop.
     pub attributes: Attributes,
-    /// Hash of what was enqueued: tells a repeat from another contact with the same id.
+    /// Hash of the enqueue request, which distinguishes a retry from a different contact with the
+    /// same id.
     pub fingerprint: u64,
-    /// Time of its arrival.
+    /// Arrival time.
     pub arrived: LogTime,
-    /// Arrival less head starts, in ms of log time.
+    /// Arrival time minus head starts, in ms of log time.
     pub effective: i64,
-    /// Time at which it entered its queue.
+    /// Time at which the contact entered its current queue.
     pub entered_queue: LogTime,
-    /// The step it has reached.
+    /// The current routing step.
     pub step: u8,
-    /// Whether it may go to other sites (local-first queues).
+    /// In a local-first queue, whether the contact may go to other sites.
     pub spilled: bool,
-    /// Whether a deadline of this stage is that of an orphan; without its front end: whether only its place is
-    /// [kept](Self::is_kept).
+    /// Whether the conversation is an orphan. For a stranded contact, whether it is only
+    /// [kept](Self::is_kept) for an island.
     pub orphaned: bool,
-    /// The agent it waits for.
+    /// The preferred agent, if any.
     pub preferred: Option<Box<Preferred>>,
-    /// Latest end of waiting; counts on through offers, and is acted upon when the contact waits.
+    /// End of the maximum wait. Time in offers counts, but the deadline is enforced only while the
+    /// contact is queued.
     pub wait_deadline: AttendedTime,
-    /// Next time to look at it while it waits: a step, a cool-down, the end of waiting for one agent or
-    /// one site, or its scheduled time.
+    /// When to next re-evaluate the waiting contact: at a step, the end of a cool-down, the end of
+    /// an agent or site preference, or its scheduled time.
     pub review: Option<LogTime>,
-    /// Stage it is in.
+    /// The current stage.
     pub stage: Stage,
-    /// Offers that came to nothing, the latest last, at most
-    /// [`crate::limits::PAST_OFFERS_MAX`].
+    /// The most recent ended offers, oldest first. At most [`crate::limits::PAST_OFFERS_MAX`].
     pub past_offers: Vec<PastOffer>,
-    /// Number of offers that came to nothing, all of them.
+    /// Total number of failed offers.
     pub failed_offers: u32,
-    /// Time of the last answer.
+    /// Time at which the contact was last answered.
     pub answered: Option<LogTime>,
-    /// Conversation without hold of earlier engagements.
+    /// Talk time of earlier engagements, excluding hold.
     pub talk: Millis,
-    /// Hold of earlier engagements.
+    /// Hold time of earlier engagements.
     pub hold: Millis,
-    /// Hold within this engagement, without the one that goes on.
+    /// Hold time of this engagement, excluding a hold in progress.
     pub hold_here: Millis,
-    /// Conversation of this engagement, once it is over and wrap-up goes on.
+    /// Talk time of this engagement, set when the conversation ends.
     pub talk_here: Millis,
     /// Number of transfers by agents.
     pub transfers: u8,
-    /// Rare fields.
+    /// Rarely used fields.
     pub details: Option<Box<Details>>,
-    /// Its history so far.
+    /// The contact's history.
     pub way: Way,
 }
 
 impl Contact {
-    /// Its position among others that wait.
+    /// Returns the contact's queue position.
     pub fn place(&self) -> QueuePosition {
         QueuePosition { effective: self.effective, seq: self.seq }
     }
 
-    /// Whether this agent is not to be offered it now.
+    /// Returns whether `agent` is in a cool-down for this contact.
     pub fn excludes(&self, agent: &AgentId, now: LogTime) -> bool {
         self.past_offers
             .iter()
             .any(|o| o.excluded_until.is_some_and(|until| now < until) && o.agent == *agent)
     }
 
-    /// Whether anybody at all is excluded now: the rare case that costs more.
+    /// Returns whether any agent is in a cool-down for this contact. This is rare and makes
+    /// matching slower.
     pub(crate) fn excludes_anybody(&self, now: LogTime) -> bool {
         self.past_offers.iter().any(|o| o.excluded_until.is_some_and(|until| now < until))
     }
 
-    /// The deadline on the attended clock that its stage is under.
+    /// Returns the attended-time deadline of the current stage.
     pub(crate) fn deadline(&self) -> Option<AttendedTime> {
         match self.stage {
             Stage::Queued => Some(self.wait_deadline),
@@ -327,41 +330,43 @@ impl Contact {
         }
     }
 
-    /// The contact this is a consultation for.
+    /// For a consultation, returns the contact that it is about.
     pub fn consult_of(&self) -> Option<&ContactId> {
         self.details.as_ref()?.consult_of.as_ref()
     }
 
-    /// The [names](crate::record::customers) of its customer, and [further](Details::about) ones.
+    /// Returns the customer's [names](crate::record::customers), including
+    /// [additional](Details::about) ones.
     pub fn customers(&self) -> Vec<String> {
         somebody(&self.names())
     }
 
-    /// The same, and each as it was written. Earlier releases erased customers by that.
+    /// Like `customers`, but also returns each name as written, which is what earlier releases used
+    /// for erasure.
     pub fn customers_as_written(&self) -> Vec<String> {
         self.erasure_names(crate::limits::CLUSTER_VERSION_MAX)
     }
 
-    /// The names whose hashes an erasure matches at a feature level.
+    /// Returns the names whose hashes an erasure matches at feature level `level`.
     pub(crate) fn erasure_names(&self, level: u32) -> Vec<String> {
         erasure_names(self.names(), level)
     }
 
-    /// What its customer is called, as it was written.
+    /// Returns the customer's names as written.
     pub(crate) fn names(&self) -> Vec<String> {
         let about = self.details.as_deref().map(|details| &details.about);
         as_written(self.channel, &self.attributes, about)
     }
 
-    /// The names by which another call is known to be of the same customer.
+    /// Returns the names used to recognise another call as being from the same customer.
     pub(crate) fn reached_by(&self) -> impl Iterator<Item = Cow<'_, str>> {
         let about = self.details.as_deref().map(|details| &details.about);
         let about = about.into_iter().flat_map(|about| own_names(Channel::Voice, about));
         own_names(self.channel, &self.attributes).chain(about)
     }
 
-    /// The names of its customer, as a consultation [about](Details::about) them has them. A question about a question is
-    /// about the same customer.
+    /// Returns the customer's names for a consultation's [`about`](Details::about) field. A nested
+    /// consultation is about the same customer.
     pub(crate) fn to_ask_about(&self) -> Attributes {
         if let Some(details) = &self.details
             && details.consult_of.is_some()
@@ -369,74 +374,78 @@ impl Contact {
             return details.about.clone();
         }
         let names = self.names();
-        // Very long ones may not all have room under the longer name of the attribute.
+        // Very long names may not all fit under the longer attribute name.
         names.iter().fold(Attributes::default(), |about, name| {
             about.behind("customer", name).unwrap_or(about)
         })
     }
 
-    /// Whether it is a customer who came to us, by this version of the rules, and neither a question to a colleague nor
-    /// a call that an agent makes: only these customers are counted.
+    /// Returns whether this counts as an inbound customer contact at feature level `rules`. From
+    /// level 3, consultations and outbound calls do not.
     pub fn is_customer(&self, rules: u32) -> bool {
         rules < 3 || self.consult_of().is_none() && !self.is_outgoing()
     }
 
-    /// Whether it is with the agent who calls the customer. Whoever was passed on after that is a caller like any other.
+    /// Returns whether this is an outbound call that is still with the calling agent. After a
+    /// transfer, the customer is treated like any other caller.
     pub fn is_outgoing(&self) -> bool {
         self.channel == Channel::Outgoing && self.transfers == 0
     }
 
-    /// The same, and it is a customer whom the agent calls, and nobody who is asked about one.
+    /// Returns whether this is an outbound call to a customer, as opposed to an external
+    /// consultation.
     pub(crate) fn calls_customer(&self) -> bool {
         self.is_outgoing() && !self.asks_outside()
     }
 
-    /// Whether it is the question of an agent about a customer to somebody outside, whom the agent calls for it.
+    /// Returns whether this is a consultation with an external party.
     pub fn asks_outside(&self) -> bool {
         self.channel == Channel::Outgoing && self.consult_of().is_some()
     }
 
-    /// Whether nobody hears the agent.
+    /// Returns whether the agent is muted.
     pub fn is_muted(&self) -> bool {
         self.details.as_ref().is_some_and(|details| details.muted)
     }
 
-    /// Whether a part of it was recorded.
+    /// Returns whether any part of the contact was recorded.
     pub fn is_recorded(&self) -> bool {
         self.details.as_ref().is_some_and(|details| details.recording.is_some())
     }
 
-    /// Notes of its agents.
+    /// Returns the combined notes of all agents.
     pub fn notes(&self) -> Notes {
         self.details.as_deref().map(Details::all_notes).unwrap_or_default()
     }
 
-    /// For a consultation: whether the colleague talks with the customer, too.
+    /// For a consultation, returns whether the colleague is in conference with the customer.
     pub fn is_in_conference(&self) -> bool {
         self.details.as_ref().is_some_and(|details| details.in_conference)
     }
 
-    /// Consultations for this contact.
+    /// Returns this contact's consultations.
     pub fn consults(&self) -> &[ContactId] {
         self.details.as_ref().map_or(&[], |details| &details.consults)
     }
 
-    /// Whether it counts in the length of its queue by this version of the rules.
+    /// Returns whether the contact counts towards its queue's length at feature level `rules`.
     pub(crate) fn is_in_line(&self, rules: u32) -> bool {
         self.stage.is_in_line() && self.is_customer(rules) && !self.is_kept()
     }
 
-    /// Whether nothing but its place is kept here, as its city may serve it as an [island](crate::island).
+    /// Returns whether only the contact's queue position is kept, because its site may be serving
+    /// it as an [island](crate::island).
     pub fn is_kept(&self) -> bool {
         self.orphaned && matches!(self.stage, Stage::Stranded { .. })
     }
 
-    /// The attempts to call the customer back.
+    /// Returns the contact's callback state.
     pub fn callback(&self) -> Callback {
         self.details.as_ref().and_then(|details| details.callback).unwrap_or_default()
     }
 
-    /// The channel by which it waits: a customer who was called and is on the line waits like a caller.
+    /// Returns the channel used for routing. A dialled customer who is on the line waits as a voice
+    /// call.
     pub fn waits_as(&self) -> Channel {
         match self.channel {
             Channel::Callback if self.callback().on_the_line => Channel::Voice,
@@ -445,7 +454,7 @@ impl Contact {
         }
     }
 
-    /// Whether a queue with these channels takes it: as what it came as, or as what it waits as.
+    /// Returns whether `channels` contains the contact's own channel or the one it is routed as.
     pub(crate) fn is_taken_by(&self, channels: Channels) -> bool {
         channels.contains(self.channel) || channels.contains(self.waits_as())
     }
@@ -454,7 +463,7 @@ impl Contact {
         self.details.get_or_insert_default()
     }
 
-    /// Keeps the disposition so far as that of the agent who passes the contact on. Later ones are the next agent's.
+    /// Attributes the current disposition to the transferring agent and clears it for the next.
     pub(crate) fn pass_on(&mut self, token: OfferToken) {
         let details = self.details_mut();
         let (disposition, resolved) = (details.disposition.take(), details.resolved.take());
@@ -462,7 +471,7 @@ impl Contact {
         (earlier.disposition, earlier.resolved) = (disposition, resolved);
     }
 
-    /// The part of an agent who passed it on.
+    /// Returns a transferring agent's part in the contact, creating it if needed.
     pub(crate) fn earlier_mut(&mut self, token: OfferToken) -> &mut Earlier {
         self.details_mut().earlier_mut(token)
     }
@@ -472,7 +481,7 @@ impl Contact {
     }
 }
 
-/// Tables whose names go into the hash of a contact.
+/// The tables whose ids go into a contact's hash.
 #[derive(Clone, Copy)]
 pub struct ContactNames<'a> {
     pub(crate) queues: &'a dyn KeyHashes<Queue>,
@@ -488,7 +497,7 @@ fn digest_reason(out: &mut Digest, reason: &OfferReason) {
 impl Entity for Contact {
     type Names<'a> = ContactNames<'a>;
     const KIND: u8 = 1;
-    /// Most contacts are closed before it is their turn.
+    /// Most contacts close before they need to be hashed.
     const UNHASHED_MAX: usize = 1_024;
 
     fn key(&self) -> &str {
@@ -496,7 +505,7 @@ impl Entity for Contact {
     }
 
     fn digest(&self, names: ContactNames<'_>, out: &mut Digest) {
-        // No `..`: a new field must be hashed.
+        // No `..`, so that a new field cannot be omitted.
         let Self {
             id,
             seq,
@@ -584,7 +593,7 @@ impl Entity for Contact {
         });
         out.u64s([talk.0, hold.0, hold_here.0, talk_here.0]).u8(*transfers);
         out.option(details.as_deref(), |out, details| details.digest(out));
-        // Nothing where there is none: as before ways were kept.
+        // An empty history adds nothing, for hash compatibility with older states.
         way.digest(out);
     }
 }

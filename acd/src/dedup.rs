@@ -1,5 +1,5 @@
-//! Deduplication: remembers the ids of closed contacts and the first answers to administrative requests, so that a retry
-//! gets the same answer.
+//! Deduplication. Remembers closed contacts and the replies to administrative requests, so that a
+//! retry gets the original reply.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::sync::Arc;
@@ -20,33 +20,33 @@ use crate::reply::Reply;
 use crate::request_quota::{RequestAccount, RequestCharge, RequestQuotas};
 use crate::time::LogTime;
 
-/// A closed contact, as it is remembered.
+/// The summary of a recently closed contact.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClosedContact {
-    /// Id that a repeat would carry.
+    /// The contact's id, which a retry would carry.
     pub id: ContactId,
-    /// Its number as a live contact.
+    /// The contact's sequence number.
     pub seq: Seq,
-    /// The front end that enqueued it, its owner.
+    /// The ingress that enqueued and owned the contact.
     pub ingress: PrincipalId,
-    /// Time of its arrival.
+    /// Arrival time.
     pub arrived: LogTime,
-    /// Time of its end.
+    /// Closing time.
     pub closed: LogTime,
-    /// Hash of what was enqueued.
+    /// Hash of the enqueue request.
     pub fingerprint: u64,
-    /// Call, chat, e-mail …
+    /// The contact's channel.
     pub channel: Channel,
-    /// Outcome, as in its record.
+    /// The outcome, as in the contact's record.
     pub outcome: Outcome,
-    /// The offer it was with an agent by when it ended.
+    /// The token of the offer in effect when the contact closed, if any.
     pub token: Option<OfferToken>,
     /// The agent of that offer.
     pub agent: Option<AgentId>,
 }
 
 impl ClosedContact {
-    /// The answer its enqueue got.
+    /// Returns the reply that the contact's enqueue request got.
     pub(crate) fn enqueue_reply(&self) -> Reply {
         match self.outcome {
             Outcome::TurnedAwayClosed => Reply::TurnedAway { why: TurnedAway::Closed },
@@ -75,33 +75,34 @@ impl ClosedContact {
 #[derive(Clone)]
 pub(crate) struct Remembered {
     pub(crate) contact: ClosedContact,
-    /// Its hash, as it counts in the sum.
+    /// The contact's contribution to the hash sum.
     hash: u128,
 }
 
-/// Buckets for ids: more than there are contacts, so that few share one.
+/// Number of hash buckets. Exceeds the number of contacts to keep collisions rare.
 const BUCKETS: usize = 1 << 17;
 const _: () = assert!(BUCKETS >= limits::REMEMBERED_MAX, "each contact has a link of its own");
 
-/// The bucket for the hash of an id, or the link of a position.
+/// Maps an id hash to its bucket, or a list position to its link.
 fn place(number: u64) -> usize {
     number as usize % BUCKETS
 }
 
-/// The last closed contacts: for [`limits::REMEMBERED_FOR`], at most [`limits::REMEMBERED_MAX`].
+/// Recently closed contacts, kept for [`limits::REMEMBERED_FOR`] and at most
+/// [`limits::REMEMBERED_MAX`].
 ///
-/// A hash table with chains, from which nothing is removed: a chain ends where it leaves the list, which no
-/// longer has the forgotten contacts. Each arrival looks for its id, which is mostly new: it reads links, which lie
-/// side by side, and none of the contacts, which are seldom in a cache.
+/// The index is a chained hash table without removal: a chain ends at the first position that has
+/// left the list. Every arrival looks up its id, which is usually new. Such a lookup reads only the
+/// contiguous links, and none of the contacts, which are rarely in cache.
 #[derive(Clone, Default)]
 pub(crate) struct ClosedContacts {
-    /// In the order they were closed.
+    /// The contacts in closing order.
     list: Chunks<Remembered>,
-    /// The contact that was closed last in each bucket: its position in the list, from 1. 0: none was. Empty: no contact
-    /// was closed yet.
+    /// For each bucket, the one-based list position of its latest contact, or 0 if none. Allocated
+    /// on first use.
     buckets: Vec<u64>,
-    /// Of each contact the hash of its id, and the position of the contact before it in its bucket, from 1 as in
-    /// `buckets`.
+    /// For each contact, its id hash and the one-based position of the previous contact in its
+    /// bucket.
     links: Vec<[u64; 2]>,
     sum: u128,
 }
@@ -147,7 +148,7 @@ impl ClosedContacts {
         }
     }
 
-    /// Forgets what is too old.
+    /// Removes expired contacts.
     pub(crate) fn expire(&mut self, now: LogTime) {
         let is_old = |first: &Remembered| now.since(first.contact.closed) > limits::REMEMBERED_FOR;
         while self.list.first().is_some_and(is_old) {
@@ -159,7 +160,7 @@ impl ClosedContacts {
         self.sum
     }
 
-    /// The sum computed from nothing.
+    /// Computes the hash sum from scratch.
     pub(crate) fn recompute_sum(&self, digest: &mut Digest) -> u128 {
         self.iter().fold(0, |sum: u128, contact| sum.wrapping_add(contact.hash(digest)))
     }
@@ -172,24 +173,24 @@ impl ClosedContacts {
         self.list.len()
     }
 
-    /// The list as it is now, unchanged by what happens to it later.
+    /// Returns an immutable fork of the list.
     pub(crate) fn fork(&self) -> Chunks<Remembered> {
         self.list.clone()
     }
 }
 
-/// The first answer to a request.
+/// The original reply to an administrative request.
 #[derive(Clone, Debug, PartialEq)]
 pub struct FirstAnswer {
     /// Id and time of the request.
     pub request: Request,
-    /// Hash of who asked and what: the same id with anything else is a mistake.
+    /// Hash of the sender and command. Reusing the id with a different fingerprint is an error.
     pub fingerprint: u64,
-    /// Its first answer.
+    /// The original result.
     pub answer: Result<Reply, Rejection>,
 }
 
-/// An entry of the table of first answers.
+/// An entry in the request deduplication table.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct AnsweredRequest {
     pub(crate) first: FirstAnswer,
@@ -227,7 +228,7 @@ impl AnsweredRequest {
             ) => unreachable!("administration gets no other answers"),
             Err(rejection) => out.u8(4).str(rejection.code()),
         };
-        // Whoever names none has the hash it had before there were any.
+        // Omitted when absent, for hash compatibility with older states.
         if let Some(elevation) = elevation {
             out.u64(elevation.0);
         }
@@ -239,8 +240,10 @@ impl AnsweredRequest {
     }
 }
 
-/// First answers to administrative requests, for [`limits::REQUEST_WINDOW`]. Refusals are kept, too:
-/// a duplicate must not succeed after its sender was told that the request was refused.
+/// The original replies to administrative requests, kept for [`limits::REQUEST_WINDOW`].
+///
+/// Rejections are kept too, because a duplicate must not succeed after its sender saw the request
+/// rejected.
 #[derive(Clone, Default)]
 pub(crate) struct Requests {
     by_id: BTreeMap<RequestId, Arc<AnsweredRequest>>,
@@ -250,9 +253,11 @@ pub(crate) struct Requests {
 }
 
 impl Requests {
-    /// The first answer, if this request was asked before; a refusal, if it cannot be told.
+    /// Returns the original reply to a retry, `None` for a new request, or an error if the request
+    /// cannot be deduplicated.
     ///
-    /// A new request must fit the quota of `account`, or, without one, the limit of the whole table.
+    /// A new request must fit the quota of `account`, or, without one, the limit of the whole
+    /// table.
     pub(crate) fn look_up(
         &self,
         request: &Request,
@@ -316,8 +321,8 @@ impl Requests {
         self.by_age.remove(&(request.issued_at, id));
     }
 
-    /// Forgets what is older than the window. A request that old is
-    /// refused, so forgetting it cannot make it happen twice.
+    /// Removes requests older than the window. Such requests are rejected anyway, so they cannot be
+    /// applied twice.
     pub(crate) fn expire(&mut self, now: LogTime, digest: &mut Digest) {
         while let Some((issued_at, id)) = self.by_age.first().copied() {
             if now.since(issued_at) <= limits::REQUEST_WINDOW {
@@ -328,7 +333,7 @@ impl Requests {
         }
     }
 
-    /// The first answer to a request.
+    /// Returns the original reply to a request.
     pub(crate) fn find(&self, id: RequestId) -> Option<&FirstAnswer> {
         self.by_id.get(&id).map(|answered| &answered.first)
     }
@@ -337,7 +342,7 @@ impl Requests {
         self.sum
     }
 
-    /// The sum computed from nothing.
+    /// Computes the hash sum from scratch.
     pub(crate) fn recompute_sum(&self, digest: &mut Digest) -> u128 {
         self.by_id.values().fold(0, |sum: u128, answered| sum.wrapping_add(answered.hash(digest)))
     }
@@ -346,7 +351,7 @@ impl Requests {
         self.by_id.len()
     }
 
-    /// All answers as they are now, by request id.
+    /// Returns a fork of all replies, sorted by request id.
     pub(crate) fn fork(&self) -> Vec<Arc<AnsweredRequest>> {
         self.by_id.values().cloned().collect()
     }
@@ -358,9 +363,9 @@ mod tests {
 
     use super::*;
 
-    /// So many that some share a bucket, and that the first links are used again.
+    /// Uses enough contacts to cause bucket collisions and reuse of links.
     #[test]
-    fn closed_contacts_are_found_until_they_are_forgotten() {
+    fn closed_contacts_are_found_until_evicted() {
         let (mut closed, mut digest) = (ClosedContacts::default(), Digest::default());
         let id = |number: u64| ContactId::new(&format!("c{number}")).unwrap();
         assert_eq!(closed.find(&id(0)), None);

@@ -1,48 +1,52 @@
-//! The canonical bytes of an entity, and their hash.
+//! Canonical encoding and hashing of entities.
 //!
-//! The state hash is the wrapping sum of one XXH3-128 per entity. It finds faults (a replica that
-//! applied something differently, a bit that flipped), not attackers. Sums do not depend on
-//! order, so a change costs one entity's hash, whatever the size of the state.
+//! The state hash is the wrapping sum of one XXH3-128 per entity. It detects faults, such as a
+//! diverging replica or a flipped bit, but not attacks. Because a sum is order-independent, a
+//! change costs one entity's hash regardless of the state's size.
 
 use alloc::vec::Vec;
 use core::net::IpAddr;
 
 use xxhash_rust::xxh3::xxh3_128;
 
-/// Collects the bytes of one entity. Fixed-width little-endian numbers, length-prefixed text: no
-/// two different entities write the same bytes.
+/// A buffer for one entity's canonical bytes.
+///
+/// Numbers are fixed-width little-endian and strings are length-prefixed, so different entities
+/// never produce the same bytes.
 #[derive(Clone, Default)]
 pub struct Digest {
-    /// The bytes of this entity, and then what is left of longer ones: overwriting is faster than appending.
+    /// The current entity's bytes, followed by leftovers of longer ones. Overwriting is faster than
+    /// appending.
     bytes: Vec<u8>,
     length: usize,
 }
 
-/// The first size of the buffer in bytes.
+/// Initial buffer size in bytes.
 const ROOM: usize = 128;
 
 impl Digest {
-    /// Begins an entity of this kind.
+    /// Starts an entity of the given kind.
     pub fn start(&mut self, kind: u8) {
         self.clear();
         self.u8(kind);
     }
 
-    /// Begins something that is no entity.
+    /// Starts a value that is not an entity.
     pub fn clear(&mut self) {
         self.length = 0;
     }
 
-    /// The hash of what was written since the start.
+    /// Returns the hash of the bytes written since the start.
     pub fn finish(&self) -> u128 {
         xxh3_128(&self.bytes[..self.length])
     }
 
-    /// Writes bytes without their length. Inlined, because a number is then a single store.
+    /// Writes bytes without a length prefix. Inlined so that a number becomes a single store.
     #[inline]
     fn put(&mut self, new: &[u8]) -> &mut Self {
         let (start, end) = (self.length, self.length + new.len());
-        // Once is enough, but only behind a loop the compiler knows that there is room, and does not check it again.
+        // One iteration suffices, but only a loop lets the compiler drop the following bounds
+        // check.
         while end > self.bytes.len() {
             self.grow(end);
         }
@@ -51,7 +55,7 @@ impl Digest {
         self
     }
 
-    /// Makes room. Apart from [`Self::put`], which would not be inlined with it.
+    /// Grows the buffer. Kept separate so that [`Self::put`] stays small enough to inline.
     #[cold]
     fn grow(&mut self, end: usize) {
         self.bytes.resize(ROOM.max(2 * end), 0);
@@ -63,57 +67,57 @@ impl Digest {
         self.put(&[value])
     }
 
-    /// Writes four bytes.
+    /// Writes a little-endian `u32`.
     #[inline]
     pub fn u32(&mut self, value: u32) -> &mut Self {
         self.put(&value.to_le_bytes())
     }
 
-    /// Writes eight bytes.
+    /// Writes a little-endian `u64`.
     #[inline]
     pub fn u64(&mut self, value: u64) -> &mut Self {
         self.put(&value.to_le_bytes())
     }
 
-    /// Writes bytes one after the other, with one look at whether there is room.
+    /// Writes several bytes with a single capacity check.
     #[inline]
     pub fn u8s<const N: usize>(&mut self, values: [u8; N]) -> &mut Self {
         self.put(&values)
     }
 
-    /// Writes numbers of four bytes in the same way.
+    /// Writes several `u32` values with a single capacity check.
     #[inline]
     pub fn u32s<const N: usize>(&mut self, values: [u32; N]) -> &mut Self {
         self.put(values.map(u32::to_le_bytes).as_flattened())
     }
 
-    /// Writes numbers of eight bytes in the same way.
+    /// Writes several `u64` values with a single capacity check.
     #[inline]
     pub fn u64s<const N: usize>(&mut self, values: [u64; N]) -> &mut Self {
         self.put(values.map(u64::to_le_bytes).as_flattened())
     }
 
-    /// Writes sixteen bytes.
+    /// Writes a little-endian `u128`.
     pub fn u128(&mut self, value: u128) -> &mut Self {
         self.put(&value.to_le_bytes())
     }
 
-    /// Eight bytes, signed.
+    /// Writes a little-endian `i64`.
     pub fn i64(&mut self, value: i64) -> &mut Self {
         self.u64(value as u64)
     }
 
-    /// Text or bytes with their length.
+    /// Writes length-prefixed bytes.
     pub fn bytes(&mut self, value: &[u8]) -> &mut Self {
         self.u32(value.len() as u32).put(value)
     }
 
-    /// Text with its length.
+    /// Writes a length-prefixed string.
     pub fn str(&mut self, value: &str) -> &mut Self {
         self.bytes(value.as_bytes())
     }
 
-    /// Present or not, and what.
+    /// Writes a presence byte, followed by the value if there is one.
     pub fn option<T>(&mut self, value: Option<T>, write: impl FnOnce(&mut Self, T)) -> &mut Self {
         match value {
             None => self.u8(0),
@@ -125,7 +129,7 @@ impl Digest {
         }
     }
 
-    /// Writes the number of items, and each.
+    /// Writes the number of items, followed by each item.
     pub fn list<T>(
         &mut self,
         items: impl ExactSizeIterator<Item = T>,
@@ -138,7 +142,7 @@ impl Digest {
         self
     }
 
-    /// IP addresses, with their number.
+    /// Writes a length-prefixed list of IP addresses.
     pub fn addresses(&mut self, addresses: &[IpAddr]) -> &mut Self {
         self.list(addresses.iter(), |out, address| {
             match address {
@@ -153,9 +157,9 @@ impl Digest {
 mod tests {
     use super::*;
 
-    /// Replicas of all versions must write the same bytes.
+    /// Replicas of all versions must produce the same bytes.
     #[test]
-    fn numbers_in_a_row_are_written_as_one_after_the_other() {
+    fn batched_writes_match_individual_writes() {
         let (mut digest, mut plain) = (Digest::default(), Vec::new());
         for byte in 0..100u8 {
             let (short, long) = (u32::MAX - u32::from(byte), u64::MAX - u64::from(byte));

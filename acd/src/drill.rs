@@ -1,13 +1,13 @@
-//! Drills: a failure that is rehearsed, and what was measured of it.
+//! Failure drills and their measurements.
 //!
 //! ```text
-//! Start ──── failing ────▶ (its time is over, or Abort) ──── recovering ────▶ End: over
+//! Start ──── failing ────▶ (duration elapses, or Abort) ──── recovering ────▶ End: over
 //! ```
 //!
-//! The contact centre does nothing to a city that is drilled: its nodes cut themselves off, the leader
-//! does not hear them, and what follows is what follows from a loss. Here is only who may begin, and an
-//! account of what happened, taken from events with the time of the log (`apply/drills.rs`). Whether the
-//! failure is over follows from the time of the log, so nothing has to be written when it is.
+//! The state machine does nothing to the drilled site. Its nodes isolate themselves, the leader
+//! loses contact with them, and the cluster reacts as to a real loss. The state holds only the
+//! preconditions and a report derived from events and log time (`apply/drills.rs`). The end of the
+//! failure phase follows from log time, so it needs no log entry.
 
 use alloc::format;
 use alloc::string::String;
@@ -28,20 +28,21 @@ use crate::time::{LogTime, Millis};
 /// The failure that a drill rehearses.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Scenario {
-    /// A city is lost: its nodes serve nobody and talk to nobody.
+    /// Loss of a site, whose nodes stop serving clients and peers.
     SiteLoss {
-        /// The city that is cut off.
+        /// The site to isolate.
         site: SiteId,
     },
 }
 
-/// Conditions that end a drill early. It always ends when another voter or city does not answer.
+/// Conditions that abort a drill. A drill always aborts if another voter or site becomes
+/// unreachable.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct StopRule {
-    /// Somebody waits for longer.
+    /// Abort if any contact waits longer than this.
     pub longest_wait: Option<Millis>,
-    /// Of those whose waiting ended since it began, at least [`limits::DRILL_JUDGED_MIN`], fewer than
-    /// this share, in percent, were answered in target.
+    /// Abort if the service level since the start falls below this percentage, once at least
+    /// [`limits::DRILL_JUDGED_MIN`] contacts have finished waiting.
     pub service_level: Option<u8>,
 }
 
@@ -50,24 +51,24 @@ pub struct StopRule {
 pub struct DrillPlan {
     /// The failure to rehearse.
     pub scenario: Scenario,
-    /// For how long: [`limits::DRILL_MIN`] to [`limits::DRILL_MAX`].
+    /// The duration, from [`limits::DRILL_MIN`] to [`limits::DRILL_MAX`].
     pub duration: Millis,
-    /// Purpose, for the report.
+    /// The drill's objective, for the report.
     pub objective: Option<Label>,
-    /// Conditions that end it early.
+    /// Conditions that abort the drill.
     pub stop: StopRule,
-    /// More work than hands elsewhere will do.
+    /// Whether to proceed even if the remaining sites would be overloaded.
     pub overload: bool,
 }
 
 impl DrillPlan {
-    /// The city it is about.
+    /// Returns the drilled site.
     pub fn site(&self) -> &SiteId {
         let Scenario::SiteLoss { site } = &self.scenario;
         site
     }
 
-    /// Whether its numbers are within their bounds.
+    /// Checks that the plan's values are within their limits.
     pub(crate) fn check(&self) -> Result<(), Rejection> {
         let (min, max) = (limits::DRILL_MIN.0, limits::DRILL_MAX.0);
         let value = self.duration.0;
@@ -82,95 +83,95 @@ impl DrillPlan {
     }
 }
 
-/// A drill that ended before its time.
+/// The details of an aborted drill.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Aborted {
-    /// Time of its end.
+    /// Time of the abort.
     pub at: LogTime,
-    /// By whom: a person, or the node that led.
+    /// The user or leader node that aborted the drill.
     pub by: PrincipalId,
-    /// Reason, as they gave it.
+    /// The reason given.
     pub why: Label,
 }
 
-/// A leader that began while the failure went on.
+/// A leader elected during the failure phase.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NewLeader {
-    /// The node that leads.
+    /// The new leader.
     pub node: NodeId,
-    /// The site it is at.
+    /// The leader's site.
     pub site: SiteId,
-    /// Beginning of its term.
+    /// Start of its term.
     pub at: LogTime,
-    /// Time without a leader before it.
+    /// Time without a leader before the term.
     pub gap: Millis,
 }
 
-/// The log of a node of the city when it failed, compared with the cluster's.
+/// A comparison of a drilled node's log, as of the failure, with the cluster's.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LogCheck {
-    /// The node whose log it is.
+    /// The node.
     pub node: NodeId,
-    /// Index of the last entry that it had applied, and so of the last operation that it can have
+    /// Index of the node's last applied entry, which is the last operation that it can have
     /// acknowledged.
     pub index: u64,
-    /// Whether the cluster has the same entry there; none: it cannot be told.
+    /// Whether the cluster has the same entry at that index, or `None` if this is unknown.
     pub same: Option<bool>,
 }
 
-/// Measurements of a drill. Counts stop at their largest value.
+/// Measurements of a drill. Counters saturate.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Facts {
-    /// Time at which the city was first not heard of.
+    /// Time at which the site first became suspect.
     pub suspect: Option<LogTime>,
-    /// Time at which it counted as lost.
+    /// Time at which the site was declared lost.
     pub lost: Option<LogTime>,
-    /// Time at which it was back.
+    /// Time at which the site began returning.
     pub returning: Option<LogTime>,
-    /// Time at which it was in service again, after the failure.
+    /// Time at which the site was back in service after the failure.
     pub active: Option<LogTime>,
-    /// The first leader that began while the failure went on.
+    /// The first leader elected during the failure.
     pub leader: Option<NewLeader>,
-    /// Time of the first offer at another city while the failure went on.
+    /// Time of the first offer at another site during the failure.
     pub offer: Option<LogTime>,
-    /// The first contact of agents there that was offered elsewhere while the failure went on, and when.
+    /// The first contact taken from the site's agents and offered elsewhere during the failure, and
+    /// the time of that offer.
     pub moved: Option<(ContactId, LogTime)>,
-    /// Offers of agents there that were taken back.
+    /// Offers withdrawn from the site's agents.
     pub taken_back: u32,
-    /// Contacts whose front end was gone, in any city.
+    /// Contacts that lost their ingress, at any site.
     pub stranded: u32,
-    /// Those of them, or of before, whose front end came back.
+    /// Stranded contacts that resumed, including those stranded before the drill.
     pub resumed: u32,
-    /// Conversations whose agent or front end was gone, in any city.
+    /// Conversations that lost their agent or ingress, at any site.
     pub orphaned: u32,
-    /// Agents there who became unreachable.
+    /// Agents at the site who became unreachable.
     pub agents_unreachable: u32,
-    /// Log-ins at other cities while the failure went on.
+    /// Logins at other sites during the failure.
     pub log_ins_elsewhere: u32,
-    /// The longest time without a committed entry that began while the failure went on. While a drill goes
-    /// on the leader writes something ten times a second, so it is known to a tenth of a second whatever
-    /// people do.
+    /// The longest gap between committed entries that began during the failure. The leader writes
+    /// ten entries per second during a drill, so this is accurate to 100 ms regardless of traffic.
     pub stillness: Millis,
-    /// Beginning of that time.
+    /// Start of that gap.
     pub stillness_from: LogTime,
-    /// Contacts of a city that serves its own callers which lost their agent or front end for good until the account was closed.
-    /// 0 in other drills.
+    /// In an island drill, the site's contacts that had not regained their agent or ingress when
+    /// the drill ended. 0 in other drills.
     pub parted: u32,
 }
 
-/// Progress of a drill.
+/// The phase of a drill.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Phase {
-    /// The city is cut off.
+    /// The site is isolated.
     Failing,
-    /// The failure is over, the city comes back.
+    /// The failure has ended and the site is returning.
     Recovering,
-    /// The account is closed.
+    /// The report is final.
     Over,
 }
 
 impl Phase {
-    /// The word for it.
+    /// Returns the name of this phase.
     pub fn word(self) -> &'static str {
         match self {
             Self::Failing => "failing",
@@ -180,50 +181,50 @@ impl Phase {
     }
 }
 
-/// A drill: its plan, and the account of it.
+/// A drill's plan and report.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Drill {
-    /// Its number: 1, 2, 3 …
+    /// The drill's sequential id, starting at 1.
     pub id: DrillId,
-    /// The plan it was begun with.
+    /// The plan with which the drill started.
     pub plan: DrillPlan,
-    /// The operator who began it.
+    /// The operator who started the drill.
     pub by: PrincipalId,
-    /// Reason, as they gave it.
+    /// The reason given by the operator.
     pub reason: Option<Label>,
-    /// Index of the entry that began it.
+    /// Index of the entry that started the drill.
     pub index: u64,
-    /// Beginning of the failure.
+    /// Start of the failure.
     pub started: LogTime,
-    /// Latest end of the failure.
+    /// Planned end of the failure.
     pub until: LogTime,
-    /// The nodes of the city when it began, by number.
+    /// The site's nodes at the start, sorted by id.
     pub nodes: Vec<NodeId>,
-    /// It ended before its time.
+    /// The details of the abort, if the drill was aborted.
     pub aborted: Option<Aborted>,
-    /// Time at which the account was closed.
+    /// Time at which the report was finalised.
     pub ended: Option<LogTime>,
     /// Measurements.
     pub facts: Facts,
-    /// Logs of the city's nodes when it failed, by number.
+    /// Checks of the site's logs as of the failure, sorted by node.
     pub logs: Vec<LogCheck>,
-    /// Of all queues: the running interval and the one before it, when it began.
+    /// Counters of all queues for the current and previous intervals at the start.
     pub before: QueueCounters,
-    /// Of all queues: while the failure went on.
+    /// Counters of all queues during the failure.
     pub during: QueueCounters,
-    /// Of all queues: from then on, until the account was closed.
+    /// Counters of all queues during recovery.
     pub after: QueueCounters,
-    /// The city is cut off, not lost: it may serve its own callers.
+    /// Whether the site is partitioned rather than lost, and so may run in island mode.
     pub island: bool,
 }
 
 impl Drill {
-    /// The city it is about.
+    /// Returns the drilled site.
     pub fn site(&self) -> &SiteId {
         self.plan.site()
     }
 
-    /// Its progress at a time of the log.
+    /// Returns the drill's phase at log time `now`.
     pub fn phase(&self, now: LogTime) -> Phase {
         match (self.ended, self.failed_until() <= now) {
             (Some(_), _) => Phase::Over,
@@ -232,13 +233,13 @@ impl Drill {
         }
     }
 
-    /// The end of the failure, past or to come.
+    /// Returns the actual or planned end of the failure.
     pub fn failed_until(&self) -> LogTime {
         self.aborted.as_ref().map_or(self.until, |aborted| aborted.at)
     }
 
-    /// The stop rule that is broken, in words. `longest`: the one who has been waiting longest, and in
-    /// which queue.
+    /// Returns a description of the violated stop condition, if any. `longest` is the longest
+    /// current wait and its queue.
     pub fn breaks_its_rule(&self, longest: Option<(QueueId, Millis)>) -> Option<String> {
         let StopRule { longest_wait, service_level } = self.plan.stop;
         if let (Some(most), Some((queue, wait))) = (longest_wait, longest)
@@ -259,8 +260,9 @@ impl Drill {
         })
     }
 
-    /// Number of the city's nodes that had acknowledged something that the cluster does not have; none:
-    /// it cannot be told of all of them. Raft has each of them agree.
+    /// Returns the number of the site's nodes that acknowledged an entry that the cluster lacks,
+    /// which Raft guarantees to be zero. Returns `None` if none differs but not all could be
+    /// checked.
     pub fn nodes_that_differ(&self) -> Option<u64> {
         let differ = self.logs.iter().filter(|log| log.same == Some(false)).count() as u64;
         let same =
@@ -268,7 +270,7 @@ impl Drill {
         (differ > 0 || self.nodes.iter().all(same)).then_some(differ)
     }
 
-    /// Deviations from a flawless drill, in words.
+    /// Returns descriptions of the deviations from a flawless drill.
     pub fn deviations(&self) -> Vec<String> {
         let site = self.site();
         let is_over = self.ended.is_some();
@@ -292,7 +294,7 @@ impl Drill {
                 None => format!("{site} was not back when the account was closed"),
             });
         }
-        // A city that serves its own callers ends most of them itself.
+        // In an island drill, the island itself closes most stranded contacts.
         let gone = if self.island { 0 } else { stranded.saturating_sub(*resumed) };
         if gone > 0 {
             all.push(format!(
@@ -335,17 +337,18 @@ impl Drill {
         all
     }
 
-    /// Whether its city served its own callers as this island.
+    /// Returns whether `island` ran at the drilled site during this drill.
     pub fn has_island(&self, island: &Island) -> bool {
         let meanwhile = self.started..=self.failed_until();
         self.island && island.site == *self.site() && meanwhile.contains(&island.began)
     }
 
-    /// What was not as it should be of those islands, in words. `islands`: what they have handed back.
+    /// Returns descriptions of the deviations of the drill's islands, given their merge status.
     pub fn deviations_of_islands(&self, islands: &[GivenBack]) -> Vec<String> {
         let site = self.site();
         let is_over = self.island && self.ended.is_some();
-        // Its line may really have been cut meanwhile, or it waits for an operator: it may be serving them still.
+        // The site may really be partitioned or be waiting for an operator, so its island may still
+        // be running.
         let is_away = self.facts.was_gone() && self.facts.active.is_none();
         match islands {
             [] if is_over && !is_away => {
@@ -358,9 +361,9 @@ impl Drill {
         }
     }
 
-    /// Its part of the state hash.
+    /// Returns the drill's contribution to the state hash.
     pub(crate) fn hash(&self, out: &mut Digest) -> u128 {
-        // No `..`: a new part must be hashed.
+        // No `..`, so that a new field cannot be omitted.
         let Self {
             id,
             plan,
@@ -415,7 +418,7 @@ impl Drill {
         for counters in [before, during, after] {
             counters.digest(out);
         }
-        // Nothing in others: as before there was such a thing.
+        // Omitted for other drills, for hash compatibility with older states.
         if *island {
             out.u8(1).u32(facts.parted);
         }
@@ -424,7 +427,7 @@ impl Drill {
 }
 
 impl Facts {
-    /// Whether somebody noticed that the city was cut off.
+    /// Returns whether the site's failure was detected.
     pub(crate) fn was_gone(&self) -> bool {
         self.suspect.is_some() || self.lost.is_some()
     }
@@ -446,7 +449,7 @@ impl Facts {
             log_ins_elsewhere,
             stillness,
             stillness_from,
-            // With the island, as other drills have none.
+            // Hashed with `island`, since only island drills use it.
             parted: _,
         } = self;
         for at in [suspect, lost, returning, active, offer] {

@@ -1,31 +1,32 @@
-//! Elevations: temporary permission to make changes from a console.
+//! Elevations: temporary write access for a console.
 //!
-//! A console is read-only until its operator asks for an *elevation*, which has a number, an owner and an end. Requests of
-//! the console name that number, and are refused after the end, so a console that was left open changes nothing. An
-//! elevation adds nothing to the roles of its owner. Scripts and other programs need none.
+//! A console is read-only until its operator requests an *elevation*, which has a number, an owner
+//! and an expiry. The console's requests name that number and are rejected after expiry, so an
+//! unattended console cannot change anything. An elevation grants no additional roles. Scripts and
+//! other clients need none.
 //!
-//! There is no timer: log time tells which elevations have ended.
+//! Expiry is checked against log time and needs no timer.
 
 use crate::digest::Digest;
 use crate::ids::{PrincipalId, Seq};
 use crate::time::LogTime;
 
-/// The rules since which there are elevations and alarms.
+/// The feature level that introduced elevations and alarms.
 pub const RULES_OF_DUTY: u32 = 2;
 
-/// Permission of one principal to change something from a console for a while.
+/// One principal's temporary write access from a console.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Elevation {
-    /// Its number: requests name it.
+    /// The number by which requests name the elevation.
     pub number: Seq,
     /// The principal who may use it.
     pub principal: PrincipalId,
-    /// From when on it is over.
+    /// The expiry time.
     pub until: LogTime,
 }
 
 impl Elevation {
-    /// Whether it is not over yet.
+    /// Returns whether the elevation is still valid at `now`.
     pub fn is_good(&self, now: LogTime) -> bool {
         now < self.until
     }

@@ -1,7 +1,8 @@
-//! Customers who are to be forgotten.
+//! Erased customers.
 //!
-//! The state knows them by keyed hashes, so neither the log nor a backup names them again. Nodes, which have the records,
-//! work the hashes out; here they are numbers.
+//! The state identifies them by keyed hashes, so neither the log nor a backup reveals their names
+//! again. Nodes, which hold the records, compute the hashes; this crate treats them as opaque
+//! numbers.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
@@ -11,42 +12,43 @@ use crate::ids::ContactId;
 use crate::limits;
 use crate::text::Label;
 
-/// A customer who was erased.
+/// The erasure of one customer.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Erasure {
-    /// The hash of what they are called.
+    /// The keyed hash of the customer's name.
     pub customer: u128,
-    /// The index of the erasure in the log: what earlier entries recorded of the customer is deleted.
+    /// Log index of the erasure. Data that earlier entries recorded about the customer is deleted.
     pub index: u64,
-    /// References of their recordings, which connectors delete.
+    /// References to the customer's recordings, which connectors delete.
     pub recordings: Vec<Label>,
-    /// Contacts that were not over, and the latest others: later recordings and notes of these are not kept either.
+    /// The customer's live and recent contacts. Recordings and notes that arrive for them later are
+    /// not kept either.
     pub contacts: Vec<ContactId>,
 }
 
-/// All who were erased.
+/// The set of erased customers.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Erasures {
-    /// The key of the hashes; none: nobody was erased yet.
+    /// The hash key, or `None` if none has been set yet.
     pub(crate) key: Option<u128>,
     customers: BTreeMap<u128, Erasure>,
-    /// The contacts of all of them, each with its customer.
+    /// The contacts of all erasures, each with its customer.
     contacts: BTreeSet<(ContactId, u128)>,
-    /// The entry that erased each customer of whom recordings or contacts are named, and the customer.
+    /// The log index and customer of each erasure that lists recordings or contacts.
     named: BTreeSet<(u64, u128)>,
-    /// Number of these recordings and contacts.
+    /// Total number of listed recordings and contacts.
     named_count: usize,
-    /// Sum of their hashes: there may be many, and few are new.
+    /// Running sum of the erasures' hashes, since there may be many and few change.
     sum: u128,
 }
 
 impl Erasures {
-    /// Customers whose records before an entry are to be forgotten.
+    /// Creates a set that erases the records of `customers` before log index `index`.
     pub fn of_all(key: u128, customers: impl IntoIterator<Item = u128>, index: u64) -> Self {
         Self::default().with(key, customers, index)
     }
 
-    /// The same, and others.
+    /// Returns the set with `customers` added at log index `index`.
     #[must_use]
     pub fn with(self, key: u128, customers: impl IntoIterator<Item = u128>, index: u64) -> Self {
         let mut erasures = Self { key: Some(key), ..self };
@@ -56,18 +58,19 @@ impl Erasures {
         erasures
     }
 
-    /// The key of the hashes; none: nobody was erased yet.
+    /// Returns the hash key, or `None` if none has been set yet.
     pub fn key(&self) -> Option<u128> {
         self.key
     }
 
-    /// Before which entry what is recorded of a customer is to be forgotten, by their hash. None: they were not erased.
+    /// Returns the log index before which a customer's records are erased, or `None` if the
+    /// customer was not erased.
     pub fn of(&self, customer: u128) -> Option<u64> {
         self.customers.get(&customer).map(|erasure| erasure.index)
     }
 
-    /// Erases a customer, once more or for the first time. What was named before stays: it may not be deleted yet, and no
-    /// record names it any more.
+    /// Adds or repeats an erasure. Previously listed items are kept, because they may not be
+    /// deleted yet and no record refers to them any more.
     pub(crate) fn add(&mut self, new: Erasure) {
         let before = self.customers.get(&new.customer).cloned().unwrap_or_default();
         self.insert(Erasure {
@@ -77,13 +80,14 @@ impl Erasures {
         });
     }
 
-    /// The customers to whom a contact belongs of which a recording is named only now.
+    /// Returns the erased customers that list `contact`.
     pub(crate) fn customers_of(&self, contact: &ContactId) -> Vec<u128> {
         let all = (contact.clone(), 0)..=(contact.clone(), u128::MAX);
         self.contacts.range(all).map(|(_, customer)| *customer).collect()
     }
 
-    /// Before which entry what happened to a contact is to be forgotten, as it is named of a customer. None: it is not.
+    /// Returns the log index before which a contact's data is erased, or `None` if no erasure lists
+    /// it.
     pub fn of_contact(&self, contact: &ContactId) -> Option<u64> {
         if self.contacts.is_empty() {
             return None;
@@ -91,12 +95,13 @@ impl Erasures {
         self.customers_of(contact).into_iter().filter_map(|customer| self.of(customer)).max()
     }
 
-    /// Whether a contact is one of those that are named of customers.
+    /// Returns whether any erasure lists `contact`.
     pub(crate) fn has_contact(&self, contact: &ContactId) -> bool {
         self.of_contact(contact).is_some()
     }
 
-    /// A new contact has the id of one that is named: what is told of this id from now on is of the new one.
+    /// Unlists a contact id that a new contact has reused, since later events refer to the new
+    /// contact.
     pub(crate) fn forget_contact(&mut self, contact: &ContactId) {
         for customer in self.customers_of(contact) {
             if let Some(mut erasure) = self.customers.get(&customer).cloned() {
@@ -106,7 +111,7 @@ impl Erasures {
         }
     }
 
-    /// Names another recording of a customer.
+    /// Adds a recording to a customer's erasure.
     pub(crate) fn add_recording(&mut self, customer: u128, recording: Label) {
         if let Some(index) = self.of(customer) {
             let recordings = Vec::from([recording]);
@@ -114,7 +119,8 @@ impl Erasures {
         }
     }
 
-    /// Connectors have had their time to delete the recordings of those who were erased first.
+    /// Drops the lists of the oldest erasures beyond the limit. Connectors have had time to delete
+    /// those recordings.
     pub(crate) fn forget_recordings(&mut self) {
         while self.named_count > limits::ERASED_RECORDINGS_KEPT
             && let Some((index, customer)) = self.named.first().copied()
@@ -123,17 +129,17 @@ impl Erasures {
         }
     }
 
-    /// By customer.
+    /// Iterates over the erasures, sorted by customer hash.
     pub fn iter(&self) -> impl Iterator<Item = &Erasure> {
         self.customers.values()
     }
 
-    /// Number of erasures.
+    /// Returns the number of erasures.
     pub fn len(&self) -> usize {
         self.customers.len()
     }
 
-    /// Whether nobody was erased.
+    /// Returns whether there are no erasures.
     pub fn is_empty(&self) -> bool {
         self.customers.is_empty()
     }
@@ -158,9 +164,9 @@ impl Erasures {
         self.customers.insert(customer, erasure);
     }
 
-    /// Their part of the state hash: nothing without any.
+    /// Returns the contribution to the state hash, which is 0 without a key.
     pub(crate) fn hash(&self, out: &mut Digest) -> u128 {
-        // `sum` has all of the customers, from whom the rest follows.
+        // `sum` covers `customers`, from which the other fields are derived.
         let Self { key, customers: _, contacts: _, named: _, named_count: _, sum } = self;
         key.map_or(0, |key| {
             out.start(17);
@@ -170,13 +176,13 @@ impl Erasures {
 }
 
 impl Erasure {
-    /// Number of recordings and contacts that it names.
+    /// Returns the number of listed recordings and contacts.
     fn named_count(&self) -> usize {
         self.recordings.len() + self.contacts.len()
     }
 
     fn hash(&self, out: &mut Digest) -> u128 {
-        // No `..`: what is new must be hashed.
+        // No `..`, so that a new field cannot be omitted.
         let Self { customer, index, recordings, contacts } = self;
         out.start(18);
         out.u128(*customer).u64(*index).list(recordings.iter(), |out, recording| {
@@ -189,7 +195,7 @@ impl Erasure {
     }
 }
 
-/// New items, and behind them others from before, as far as there is room.
+/// Returns `new` followed by the other items of `before`, truncated to `max`.
 fn joined<T: PartialEq>(mut new: Vec<T>, before: Vec<T>, max: usize) -> Vec<T> {
     for known in before {
         if !new.contains(&known) {

@@ -1,4 +1,4 @@
-//! Position and expected wait, on request.
+//! Queue position and expected wait, computed on request.
 
 use crate::agent::Presence;
 use crate::centre::Centre;
@@ -10,27 +10,29 @@ use crate::time::Millis;
 /// Position of a contact in its queue.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Position {
-    /// Customers of the queue who wait in an earlier place.
+    /// Number of customers ahead in the queue.
     pub ahead: u32,
-    /// Customers of the queue who wait.
+    /// Number of customers waiting in the queue.
     pub waiting: u32,
 }
 
-/// Expected wait of a contact that arrives now. Both estimators, side by side; neither knows skills or
-/// priorities.
+/// Two estimates of the wait of a contact that arrives now. Neither considers skills or priorities.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ExpectedWait {
-    /// Wait of the first in line so far (the head-of-line delay: Ibrahim and Whitt, "Real-Time Delay
-    /// Estimation Based on Delay History", 2009). None: nobody waits.
+    /// The current wait of the first contact in the queue, or `None` if it is empty.
+    ///
+    /// This is the head-of-line estimator of Ibrahim and Whitt, "Real-Time Delay Estimation Based
+    /// on Delay History", 2009.
     pub head_of_line: Option<Millis>,
-    /// (Waiting + 1) × average handling time of the day / agents who are ready (the queue-length
-    /// estimator of the same paper, with the service rate as measured). None: nobody is ready, or
-    /// nothing has been handled today.
+    /// (waiting + 1) × today's average handle time ÷ ready agents, or `None` if no agent is ready
+    /// or nothing was handled today.
+    ///
+    /// This is the queue-length estimator of the same paper, using the measured service rate.
     pub queue_length: Option<Millis>,
 }
 
 impl Centre {
-    /// Position of a waiting contact; none: it does not wait. Costs one look at every contact.
+    /// Returns a contact's queue position, or `None` if it is not waiting. Scans all contacts.
     pub fn position(&self, id: &ContactId) -> Option<Position> {
         let contact = self.contacts.by_key(id.as_str())?;
         if contact.stage != Stage::Queued {
@@ -47,8 +49,8 @@ impl Centre {
         Some(position)
     }
 
-    /// Expected wait of a contact that arrives in this queue now; none: there is no such queue.
-    /// Costs one look at every contact and every agent.
+    /// Returns the expected wait of a contact that arrives now, or `None` if the queue does not
+    /// exist. Scans all contacts and agents.
     pub fn expected_wait(&self, id: &QueueId) -> Option<ExpectedWait> {
         let slot = self.queues.find(id.as_str())?;
         let queue = self.queues.get(slot);
@@ -75,7 +77,8 @@ impl Centre {
     }
 }
 
-/// The queue-length estimator: who waits and who is ready now, with the handling time of the day.
+/// Computes the queue-length estimate from the waiting contacts, the ready agents and today's
+/// handle time.
 pub(crate) fn by_queue_length(today: &QueueCounters, waiting: u64, ready: u64) -> Option<Millis> {
     let handling = today.aht_ms();
     let per_agent = Ratio::new(handling.part, handling.of.saturating_mul(ready));

@@ -1,5 +1,5 @@
-//! Everything that happened. Watches, records, metrics outside and tests read these; there is no
-//! second account of what the state machine did.
+//! Events, which are the only account of what the state machine did. Watches, records, external
+//! metrics and tests all consume them.
 
 mod contact;
 
@@ -16,114 +16,115 @@ use crate::site::NodeRole;
 use crate::text::Label;
 use crate::time::{LogTime, Millis};
 
-/// Reason for which an agent is not ready.
+/// The reason why an agent is not ready.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum NotReadyReason {
-    /// Just logged in.
+    /// The agent has just logged in.
     LoggedIn,
-    /// Let a call ring.
+    /// The agent missed a call (RONA).
     Rona,
-    /// As the agent said.
+    /// A reason given by the agent.
     Said(Label),
-    /// As a supervisor said.
+    /// A reason given by a supervisor.
     Supervisor(Label),
     /// The agent's phone is off.
     PhoneOff,
-    /// The agent's phone is in a call that is no contact.
+    /// The agent's phone is in a non-ACD call.
     OtherCall,
 }
 
-/// Something that happened to an agent.
+/// An event of an agent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum AgentEvent {
-    /// A session is open.
+    /// The agent logged in.
     LoggedIn {
-        /// The session's number, its fence.
+        /// The session's fencing token.
         epoch: SessionEpoch,
-        /// The node that the session is on.
+        /// The node that hosts the session.
         node: NodeId,
-        /// The node's site: the agent works there.
+        /// The node's site, which is where the agent works.
         site: SiteId,
-        /// The session that was taken over.
+        /// The session that was taken over, if any.
         instead_of: Option<SessionEpoch>,
     },
-    /// The session is ended.
+    /// The agent logged out.
     LoggedOut,
-    /// The session is lost.
+    /// The session was lost.
     Unreachable,
-    /// The session did not come back in time.
+    /// The agent did not reconnect in time.
     Offline,
-    /// Can be offered contacts.
+    /// The agent became ready.
     Ready,
-    /// Cannot be offered contacts.
+    /// The agent became not ready.
     NotReady {
-        /// Reason, as the agent or a supervisor gave it, or letting a call ring.
+        /// Why the agent is not ready.
         reason: NotReadyReason,
     },
-    /// Will not be ready once free.
+    /// The agent will become not ready once free.
     NotReadyWhenFree {
-        /// Reason that applies then.
+        /// The reason that will apply.
         reason: NotReadyReason,
     },
-    /// Gets no more of this medium: let one ring.
+    /// A medium was closed because the agent missed an offer.
     MediumClosed {
-        /// The medium that is closed.
+        /// The closed medium.
         medium: Medium,
     },
-    /// Gets this medium again.
+    /// A medium was reopened.
     MediumOpened {
-        /// The medium that is open again.
+        /// The reopened medium.
         medium: Medium,
     },
-    /// Serves other queues now.
+    /// The agent was moved to other queues.
     Moved {
-        /// End of the move; none: for good.
+        /// End of the move, or `None` if it is permanent.
         until: Option<LogTime>,
     },
-    /// Serves the usual queues again.
+    /// The agent's temporary move ended.
     MoveEnded,
-    /// Has wrapped up a contact that was passed on.
+    /// The wrap-up of a transferred contact ended.
     WrapUpEnded {
         /// The contact, which may be closed by now.
         contact: ContactId,
     },
-    /// A state is over; this is its record.
+    /// A state period ended. Contains its record.
     StateEnded(Box<AgentRecord>),
 }
 
 /// The state of a site.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum SiteState {
-    /// In service: its agents get offers.
+    /// In service. The site's agents get offers.
     Active,
-    /// Not heard of for a moment: no new offers there.
+    /// Briefly unreachable. The site gets no new offers.
     Suspect,
-    /// Not heard of for longer, or declared so.
+    /// Unreachable for longer, or declared lost by an operator.
     Lost,
-    /// Back, and held for a while.
+    /// Reachable again but not yet back in service.
     Returning {
-        /// Time at which it goes into service by itself; none: by hand.
+        /// Time at which the site returns to service automatically, or `None` if an operator must
+        /// return it.
         until: Option<LogTime>,
     },
-    /// Given no new work.
+    /// Finishing current work and getting no new work.
     Draining,
-    /// Has no work left.
+    /// Drained of all work.
     Drained,
 }
 
 impl SiteState {
-    /// Whether agents there get offers.
+    /// Returns whether the site's agents get offers.
     pub fn takes_offers(self) -> bool {
         self == Self::Active
     }
 
-    /// Whether agents there are not to be counted on for now. A suspect site is heard of again, or
-    /// lost, within seconds: nothing but new offers changes until then.
+    /// Returns whether the site is out of service. A suspect site is not: it recovers or is lost
+    /// within seconds, and only new offers stop until then.
     pub fn is_out(self) -> bool {
         !matches!(self, Self::Active | Self::Suspect)
     }
 
-    /// The word for it.
+    /// Returns the name of this state.
     pub fn word(self) -> &'static str {
         match self {
             Self::Active => "active",
@@ -136,76 +137,76 @@ impl SiteState {
     }
 }
 
-/// Kinds of configured objects.
+/// The kind of a configured object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
 pub enum ObjectKind {
-    /// A queue, by id.
+    /// A queue.
     Queue = 0,
-    /// An agent's roster entry, by id.
+    /// An agent's roster entry.
     Agent = 1,
-    /// A site, by id.
+    /// A site.
     Site = 2,
-    /// A skill, by id.
+    /// A skill.
     Skill = 3,
-    /// A calendar of opening hours, by id.
+    /// A calendar of opening hours.
     Calendar = 4,
-    /// A principal's roles, by id.
+    /// A principal's roles.
     Principal = 5,
     /// The settings of the centre.
     Settings = 6,
-    /// A reason of breaks, by id.
+    /// A break reason code.
     Break = 7,
-    /// A disposition, by id.
+    /// A disposition code.
     Disposition = 8,
-    /// A webhook, by id.
+    /// A webhook.
     Webhook = 9,
 }
 
-/// Something people should know.
+/// An alarm event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Alarm {
-    /// A calendar runs out; after that its queues count as open.
+    /// A calendar is running out, after which its queues count as open.
     CalendarEnds {
         /// Id of the calendar.
         calendar: String,
-        /// Time up to which it lists opening hours.
+        /// Time up to which the calendar lists opening hours.
         at: LogTime,
     },
-    /// A drain expired while its site was not well; the cordon stays.
+    /// A drain expired while its site was unhealthy, so the cordon stays.
     DrainExpiredUnwell {
-        /// The site that is drained.
+        /// The drained site.
         site: SiteId,
     },
-    /// Something is wrong, or is said in other words than before.
+    /// An alarm was raised or updated.
     Raised {
-        /// Kind and subject, as `site-lost:lviv`.
+        /// Kind and subject, such as `site-lost:lviv`.
         alarm: AlarmId,
-        /// Description for people.
+        /// Human-readable description.
         text: Label,
-        /// Whether somebody has to act now.
+        /// Whether the alarm requires immediate action.
         critical: bool,
     },
-    /// It is not wrong any more, or gave its place to something that is worse.
+    /// An alarm was cleared, or evicted by a critical one.
     Cleared {
-        /// The alarm that is over.
+        /// The cleared alarm.
         alarm: AlarmId,
     },
 }
 
-/// Everything that can happen.
+/// An event emitted by the state machine.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Event {
-    /// To a contact.
+    /// An event of a contact.
     Contact {
-        /// The contact it happened to.
+        /// The contact.
         contact: ContactId,
         /// The event itself.
         what: ContactEvent,
     },
-    /// To an agent.
+    /// An event of an agent.
     Agent {
-        /// The agent it happened to.
+        /// The agent.
         agent: AgentId,
         /// The event itself.
         what: AgentEvent,
@@ -219,47 +220,47 @@ pub enum Event {
     },
     /// The deadline of a drain has passed.
     DrainDeadline {
-        /// The site that is drained.
+        /// The site being drained.
         site: SiteId,
-        /// Offers taken back.
+        /// Number of offers withdrawn.
         withdrawn: u32,
-        /// Conversations and wrap-ups that go on there, or were cut with force.
+        /// Number of conversations and wrap-ups that continue at the site, or were ended by force.
         live: u32,
-        /// Contacts that wait with their media there.
+        /// Number of waiting contacts whose media is at the site.
         waiting: u32,
     },
-    /// A queue is closed at once.
+    /// A queue was closed manually.
     QueueClosed {
-        /// The queue that is closed.
+        /// The closed queue.
         queue: QueueId,
-        /// Time at which it opens again by itself.
+        /// Time at which the queue reopens automatically.
         until: LogTime,
     },
-    /// That closure is over.
+    /// A manual closure ended.
     QueueReopened {
-        /// The queue that is open again.
+        /// The reopened queue.
         queue: QueueId,
     },
-    /// A configured object was created, changed or deleted, by hand or by the clock (the end of a
-    /// closure or of a temporary move).
+    /// A configured object was created, updated or deleted, by a command or by a timer such as the
+    /// end of a closure or temporary move.
     Config {
         /// Kind of object.
         kind: ObjectKind,
         /// Id of the object.
         id: String,
-        /// New revision; none: deleted.
+        /// The new revision, or `None` if the object was deleted.
         revision: Option<Revision>,
     },
-    /// A node is a member.
+    /// A node became a member.
     NodeAdded {
         /// The new member.
         node: NodeId,
-        /// The site it is at.
+        /// The node's site.
         site: SiteId,
-        /// Role it joined for.
+        /// The node's role.
         role: NodeRole,
     },
-    /// A node is meant to be something else from now on.
+    /// A node's desired role changed.
     NodeRoleChanged {
         /// The member that changed.
         node: NodeId,
@@ -268,19 +269,19 @@ pub enum Event {
     },
     /// A node is being retired.
     NodeLeaving {
-        /// The member that leaves.
+        /// The departing member.
         node: NodeId,
     },
-    /// A token to join by was used or revoked.
+    /// A join token was used or revoked.
     TokenEnded {
         /// Number of the token.
         token: Seq,
     },
-    /// Certificates of a principal were listed or revoked.
+    /// A principal's credentials changed.
     Identity {
-        /// The principal whose they are.
+        /// The principal.
         principal: PrincipalId,
-        /// Whether one that was good is so no more.
+        /// Whether a previously valid credential became invalid.
         revoked: bool,
     },
     /// A node is no longer a member.
@@ -288,44 +289,44 @@ pub enum Event {
         /// The node that was removed.
         node: NodeId,
     },
-    /// A drill has begun: its city counts as lost from here on, for its own nodes too.
+    /// A drill started. Its site now counts as lost, including to its own nodes.
     DrillStarted {
         /// Number of the drill.
         drill: DrillId,
-        /// The city that is cut off.
+        /// The isolated site.
         site: SiteId,
-        /// For how long at most.
+        /// The maximum duration of the failure.
         duration: Millis,
-        /// Latest end of the failure.
+        /// Planned end of the failure.
         until: LogTime,
     },
-    /// The failure of a drill ended before its time.
+    /// A drill was aborted.
     DrillAborted {
         /// Number of the drill.
         drill: DrillId,
     },
-    /// The account of a drill was closed.
+    /// A drill's report was finalised.
     DrillEnded {
         /// Number of the drill.
         drill: DrillId,
     },
-    /// A node's sessions and streams are gone.
+    /// A node's sessions and streams were lost.
     NodeLost {
-        /// The node that is silent.
+        /// The lost node.
         node: NodeId,
     },
-    /// The number of streams an ingress has changed.
+    /// The number of an ingress's streams changed.
     IngressStreams {
-        /// The ingress that opened or lost one.
+        /// The ingress that opened or lost a stream.
         ingress: PrincipalId,
-        /// Number of nodes it is attached to now.
+        /// Number of nodes to which it is now attached.
         nodes: u32,
     },
     /// A leader began its term.
     TermStarted {
-        /// The node that leads.
+        /// The new leader.
         leader: NodeId,
-        /// Time in which nobody could be heard.
+        /// The time without a leader.
         gap: Millis,
     },
     /// Log time was corrected.
@@ -339,31 +340,31 @@ pub enum Event {
     Checkpoint {
         /// Index of the entry.
         index: u64,
-        /// State hash there.
+        /// The state hash at that entry.
         hash: u128,
     },
-    /// This replica's state differs from that of the majority: it must stop serving.
+    /// This replica's state differs from the quorum's, so it must stop serving.
     Diverged {
         /// Index of the checkpoint.
         index: u64,
         /// This replica's hash.
         own: u128,
-        /// Hash that the majority has.
+        /// The hash on which a quorum agrees.
         majority: u128,
     },
-    /// The cluster goes by newer rules from here on.
+    /// The feature level was raised.
     VersionRaised {
-        /// The version from here on.
+        /// The new feature level.
         to: u32,
     },
-    /// The cluster goes by rules that this program does not know: this replica must stop, and go
-    /// on with a newer program.
+    /// The cluster reached a feature level that this binary does not support. The replica must stop
+    /// and be upgraded.
     VersionUnknown {
-        /// The version that this program lacks.
+        /// The unsupported feature level.
         to: u32,
     },
-    /// Somebody should know.
+    /// An alarm event.
     Alarm(Alarm),
-    /// An act of administration.
+    /// An audit entry for an administrative action.
     Audit(Box<AuditRecord>),
 }

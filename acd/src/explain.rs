@@ -1,5 +1,5 @@
-//! Explanations: why a contact waits, or went to its agent. A read, worked out from the state when
-//! somebody asks. Costs one look at every agent.
+//! Routing explanations: why a contact is waiting, or why it went to its agent. They are computed
+//! on request by scanning all agents.
 
 use alloc::collections::{BTreeMap, BinaryHeap};
 use alloc::vec::Vec;
@@ -19,42 +19,41 @@ use crate::site::Site;
 use crate::table::Slot;
 use crate::time::{LogTime, Millis};
 
-/// The first rule that keeps an agent from being offered a contact. The order is that in which
-/// the rules are checked.
+/// The first rule that excludes an agent from a contact. Variants are in evaluation order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Rule {
     /// Not logged in.
     Offline,
     /// The session is lost.
     Unreachable,
-    /// Not ready, or not any longer once free.
+    /// Not ready, or due to become not ready once free.
     NotReady,
-    /// The agent's site gets no offers now.
+    /// The agent's site takes no offers.
     SiteOutOfService,
-    /// The contact waits for another agent for a while.
+    /// The contact is waiting for a different preferred agent.
     WaitsForAnother(AgentId),
-    /// The phones of the agent's site, which is named, could not be reached from the contact's a moment ago.
+    /// Phones at the agent's site were recently unreachable from the contact's site.
     SiteUnreachable(SiteId),
-    /// The agent's site may not take it in this step, or not yet.
+    /// The agent's site is not eligible in this step, or not yet.
     SiteNotAllowed,
-    /// The agent serves neither the queue nor one whose agents may help.
+    /// The agent serves neither the queue nor one of its extra queues.
     QueueNotServed,
-    /// The agent lacks this skill, or has too little of it.
+    /// The agent lacks this skill or the required level.
     SkillMissing(SkillId),
-    /// The agent takes none of this medium.
+    /// The agent has no capacity configured for this medium.
     MediumNotTaken,
-    /// The medium is closed, because the agent let one ring.
+    /// The medium is closed because the agent missed an offer.
     MediumClosed,
-    /// The agent has as much as can be handled at once.
+    /// The agent is at capacity.
     Busy,
-    /// The agent did not take this contact a short while ago.
+    /// The agent is in a cool-down for this contact.
     CoolingDown,
-    /// Nothing: the offer is made at the end of the command.
+    /// No rule excludes the agent. The offer is made at the end of the command.
     None,
 }
 
 impl Rule {
-    /// A stable name.
+    /// Returns a stable, machine-readable name.
     pub fn code(&self) -> &'static str {
         match self {
             Self::Offline => "offline",
@@ -75,59 +74,59 @@ impl Rule {
     }
 }
 
-/// The agent a contact is with, and why that one.
+/// The agent who has a contact, and why that agent was selected.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct With {
     /// Id of the agent.
     pub agent: AgentId,
     /// The site the agent works at.
     pub site: SiteId,
-    /// The offer it came by.
+    /// The offer's token.
     pub token: OfferToken,
     /// Time of the offer.
     pub offered: LogTime,
-    /// The keys that won.
+    /// The routing criteria that selected the agent.
     pub reason: OfferReason,
 }
 
-/// Explanation of a contact's present state.
+/// An explanation of a contact's current state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Explanation {
     /// Id of the contact.
     pub contact: ContactId,
-    /// The queue it is in, or was answered from.
+    /// The queue that the contact is in, or was answered from.
     pub queue: QueueId,
-    /// The word for its stage.
+    /// The name of the contact's stage.
     pub stage: &'static str,
-    /// Time since it entered the queue.
+    /// Time since the contact entered the queue.
     pub waited: Millis,
-    /// Its position among others that wait.
+    /// The contact's queue position.
     pub place: QueuePosition,
-    /// The step it has reached.
+    /// The current routing step.
     pub step: u8,
-    /// Next time at which something changes for it by itself: a step, a cool-down, the end of a
-    /// preference.
+    /// Time of the next automatic change, such as a step or the end of a cool-down or preference.
     pub next_review: Option<LogTime>,
-    /// The agent it is with.
+    /// The agent who has the contact, if any.
     pub with: Option<With>,
-    /// Offers that came to nothing, with their reasons, the latest last.
+    /// Ended offers with their reasons, oldest first.
     pub past_offers: Vec<PastOffer>,
-    /// For a waiting contact: the first rule that excludes each agent, with how many.
+    /// For a waiting contact, the number of agents by the first rule that excludes them.
     pub excluded: BTreeMap<Rule, u32>,
-    /// The same by agent, the first ones by id, at most [`AGENTS_LISTED_MAX`].
+    /// The excluding rule of each of the first [`AGENTS_LISTED_MAX`] agents, sorted by id.
     pub agents: Vec<(AgentId, Rule)>,
 }
 
-/// Agents that an explanation lists by name.
+/// The maximum number of agents that an explanation lists individually.
 pub const AGENTS_LISTED_MAX: usize = 1_000;
 
 impl Centre {
-    /// Explains where a live contact is; none: it is not live.
+    /// Explains a contact's state. Returns `None` if the contact is not live.
     pub fn explain(&self, id: &ContactId) -> Option<Explanation> {
         self.explain_within(&Scope::default(), id)
     }
 
-    /// The same for somebody with a limit. Only agents within it are named; the numbers have all.
+    /// Like `explain`, restricted to `scope`. Only agents within the scope are listed, but the
+    /// counts include all agents.
     pub fn explain_within(&self, scope: &Scope, id: &ContactId) -> Option<Explanation> {
         let slot = self.contacts.find(id.as_str())?;
         let contact = self.contacts.get(slot);
@@ -150,7 +149,7 @@ impl Centre {
                 let rule = self.rule(contact, &demand, waits_for, agent);
                 *excluded.entry(rule.clone()).or_insert(0) += 1;
                 let agent = self.agents.get(agent);
-                // Whoever holds the state to ask holds up what is to be applied: do not sort all.
+                // This read blocks entries from being applied, so avoid sorting all agents.
                 let is_full = agents.len() == AGENTS_LISTED_MAX;
                 let is_last = is_full && agents.peek().is_some_and(|(last, _)| agent.id() > last);
                 if !is_last && scope.has_agent(agent) {
@@ -196,7 +195,7 @@ impl Centre {
         }
     }
 
-    /// The rule by which an agent is offered nothing at all.
+    /// Returns the rule that excludes an agent from all offers, if any.
     fn absent(&self, agent: &Agent) -> Option<Rule> {
         let session = match (&agent.presence, agent.session) {
             (Presence::Unreachable { .. }, _) => return Some(Rule::Unreachable),
@@ -213,7 +212,7 @@ impl Centre {
         Rule::WaitsForAnother(self.agents.get(other).id().clone())
     }
 
-    /// The rule by which agents of this kind may not take what is demanded.
+    /// Returns the rule that excludes a supply class from `demand`, if any.
     fn unfit(&self, demand: &Demand, supply: &SupplyKey) -> Option<Rule> {
         Some(match demand.misfit(supply)? {
             Misfit::Unreachable(site) => Rule::SiteUnreachable(self.sites.get(site).id().clone()),
@@ -225,7 +224,7 @@ impl Centre {
     }
 }
 
-/// The rule by which an agent cannot take one more of a medium.
+/// Returns the rule that stops an agent from taking another contact of `medium`, if any.
 fn no_room(agent: &Agent, medium: Medium) -> Option<Rule> {
     let capacity = agent.capacity();
     if capacity.max[medium.index()] == 0 {
@@ -237,27 +236,26 @@ fn no_room(agent: &Agent, medium: Medium) -> Option<Rule> {
     }
 }
 
-/// The cool-down that keeps an agent from a contact when nothing else does.
+/// Returns the rule for an otherwise eligible agent: a cool-down, or none.
 fn cool_down(contact: &Contact, agent: &AgentId, now: LogTime) -> Rule {
     if contact.excludes(agent, now) { Rule::CoolingDown } else { Rule::None }
 }
 
-// -- Many contacts at once ------------------------------------------------------------------------
+// -- Bulk explanations ----------------------------------------------------------------------------
 
-/// The rules that keep agents from contacts that wait, looked at once for all that demand the same: for
-/// lists.
+/// The exclusion rules for waiting contacts, computed once per distinct demand for use in lists.
 ///
-/// It may be kept for a moment: a contact that came since is told what was found for others like it.
+/// May be cached briefly. A newer contact then gets the result for others with the same demand.
 #[derive(Clone, Default)]
 pub struct Exclusions {
     found: Vec<(Wish, Found)>,
 }
 
-/// The demand that contacts share which are kept waiting by the same rules, cool-downs aside.
+/// The key shared by contacts with the same exclusions, apart from cool-downs.
 #[derive(Clone, PartialEq, Eq)]
 struct Wish {
     demand: DemandKey,
-    /// The one agent they wait for.
+    /// The preferred agent, if any.
     only: Option<AgentId>,
 }
 
@@ -268,12 +266,13 @@ impl Wish {
     }
 }
 
-/// The rules that were found for a wish.
+/// The exclusions found for one `Wish`.
 #[derive(Clone, Default)]
 struct Found {
-    /// The first rule that excludes agents, with how many.
+    /// The number of agents by the first rule that excludes them.
     excluded: BTreeMap<Rule, u32>,
-    /// Agents whom nothing but a cool-down keeps from any of the contacts. Few: they would take one.
+    /// Agents whom only a cool-down can exclude. There are few, since they would otherwise have
+    /// been matched.
     free: Vec<AgentId>,
 }
 
@@ -284,7 +283,7 @@ impl Found {
         }
     }
 
-    /// Looks at an agent who is there and may take what is demanded.
+    /// Classifies a ready agent who matches the demand.
     fn look_at(&mut self, agent: &Agent, medium: Medium) {
         match no_room(agent, medium) {
             Some(rule) => self.add(rule, 1),
@@ -294,8 +293,11 @@ impl Found {
 }
 
 impl Exclusions {
-    /// One contact for each of the first `demands_max` demands among these that were not looked at. [`Centre::exclusions`] finds
-    /// the same for them as for all, and holds the state for less time.
+    /// Returns one representative contact for each of the first `demands_max` demands not computed
+    /// yet.
+    ///
+    /// Passing these to [`Centre::exclusions`] gives the same result as passing all contacts, and
+    /// holds the state for less time.
     pub fn lacking<'a>(
         &self,
         board: &Board,
@@ -319,19 +321,20 @@ impl Exclusions {
         waiting.filter(is_new).take(demands_max).map(|contact| contact.id.clone()).collect()
     }
 
-    /// Adds what was found for other demands.
+    /// Adds the results for other demands.
     pub fn extend(&mut self, other: Self) {
         self.found.extend(other.found);
     }
 
-    /// Whether nothing was looked at.
+    /// Returns whether no demand has been computed.
     pub fn is_empty(&self) -> bool {
         self.found.is_empty()
     }
 
-    /// The first rule that excludes each agent from a contact of a board, with how many, as
-    /// [`Centre::explain`] tells it. None: it does not wait for an agent, or wants something that was not
-    /// looked at.
+    /// Returns the number of agents by the first rule that excludes them from `contact`, as
+    /// [`Centre::explain`] would.
+    ///
+    /// Returns `None` if the contact is not queued or its demand has not been computed.
     pub fn of(&self, board: &Board, contact: &Contact) -> Option<BTreeMap<Rule, u32>> {
         if contact.stage != Stage::Queued {
             return None;
@@ -348,9 +351,9 @@ impl Exclusions {
 }
 
 impl Centre {
-    /// Looks at what keeps agents from these contacts, for the first `demands_max` different demands among
-    /// them. Costs one look at every agent, and for each demand one at every class of agents and at those
-    /// who may take it.
+    /// Computes the exclusions for the first `demands_max` distinct demands among `contacts`.
+    ///
+    /// Scans all agents once, and then all supply classes and the matching agents for each demand.
     pub fn exclusions(&self, contacts: &[ContactId], demands_max: usize) -> Exclusions {
         let mut found: Vec<(Wish, Found)> = Vec::new();
         for contact in contacts.iter().filter_map(|id| self.contact(id)) {
@@ -385,7 +388,7 @@ impl Centre {
         Exclusions { found }
     }
 
-    /// Looks at those who are there, by what they are eligible for.
+    /// Evaluates `wish` against the ready agents, grouped by supply class.
     fn look_for(&self, wish: &Wish, there: &[(&SupplyKey, Vec<Slot<Agent>>)], found: &mut Found) {
         let medium = wish.demand.channel.medium();
         if let Some(only) = wish.only.as_ref().and_then(|id| self.agents.find(id.as_str())) {

@@ -1,14 +1,17 @@
-//! Valid certificates of people and machines.
+//! Validity of user and machine certificates.
 //!
-//! The cluster's authority signs each certificate, which names a principal. The state lists the valid ones. A principal
-//! without a list can use any certificate: that of the first operator is made before there is a state. A principal whose
-//! certificates were all revoked can do nothing from the next command on.
+//! The cluster's CA signs each certificate, which names a principal, and the state lists the valid
+//! ones. A principal without a list may use any certificate, because the first operator's is issued
+//! before any state exists. A principal whose certificates are all revoked is rejected from the
+//! next command on.
 //!
-//! A name can be given again. Whoever had it before keeps their files, so the state remembers when they were removed: what was
-//! signed until then is no good for the next one of that name. Certificates are dated by the clocks of the world. Where clients
-//! own log time, the state cannot compare the two: there, only listed certificates are good for the next one.
+//! Names can be reused. A previous holder keeps their files, so the state records when they were
+//! removed, and certificates signed before then are invalid for the next holder. Certificates use
+//! wall time, which cannot be compared with client-controlled log time; in a replay cluster, only
+//! listed certificates are valid for the next holder.
 //!
-//! Nodes have no entry: the certificate of a node is valid as long as the node is a member. Removing the node revokes it.
+//! Nodes have no entry. A node's certificate is valid while the node is a member, and removing the
+//! node revokes it.
 
 use alloc::vec::Vec;
 
@@ -17,87 +20,92 @@ use crate::ids::{PrincipalId, Revision};
 use crate::table::Entity;
 use crate::time::LogTime;
 
-/// A certificate that is listed.
+/// A listed certificate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Certificate {
     /// Its serial number.
     pub serial: u128,
     /// Time at which it was listed.
     pub issued: LogTime,
-    /// Until when it is valid.
+    /// Its expiry time.
     pub expires: LogTime,
 }
 
-/// As [`Holder::since`]: whenever they were signed.
+/// The value of `Holder::since` that invalidates unlisted certificates regardless of their signing
+/// time.
 pub(crate) const WHENEVER: LogTime = LogTime(u64::MAX);
 
-/// Certificates that are not listed, made where the authority's key is: they are good, but for some.
+/// The policy for unlisted certificates, which are issued directly with the CA key. They are valid
+/// unless revoked.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Unlisted {
-    /// The serial numbers of those that are revoked, in the order in which they were.
+    /// The revoked serial numbers, in order of revocation.
     pub revoked: Vec<u128>,
-    /// Whether whoever was removed had been revoked: nobody comes in by the name until somebody gets a role by hand.
+    /// Whether the removed holder had been revoked. If so, the name is barred until it is manually
+    /// assigned a role.
     pub barred: bool,
 }
 
-/// A principal of which certificates were listed or revoked.
+/// A certificate subject with listed or revoked certificates.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Holder {
-    /// The person or machine that they name.
+    /// The user or machine that the certificates name.
     pub id: PrincipalId,
-    /// Those that are listed, in the order in which they were issued.
+    /// The listed certificates, in order of issue.
     pub certificates: Vec<Certificate>,
-    /// Certificates that are not listed: good but for some; none: all of them are revoked.
+    /// The policy for unlisted certificates, or `None` if all of them are revoked.
     pub unlisted: Option<Unlisted>,
-    /// When somebody of this name was last removed, or revoked with all they had. Whatever was signed before is no good, unless
-    /// it is listed. 0: nobody was.
+    /// Time at which a holder of this name was last removed or fully revoked, or 0 if never.
+    /// Unlisted certificates signed earlier are invalid.
     pub since: LogTime,
-    /// Revision, one more with each change.
+    /// Revision, incremented on each change.
     pub revision: Revision,
 }
 
 impl Holder {
-    /// Whether a certificate of which nobody knows when it was signed is good.
+    /// Returns whether a certificate with an unknown signing time is accepted.
     pub fn admits(&self, serial: u128) -> bool {
         self.admits_signed(serial, LogTime(0))
     }
 
-    /// Whether a certificate is good that was signed at this time, as far as it is for the cluster to say: whether it has
-    /// expired is between its holder and whoever verifies it.
+    /// Returns whether a certificate signed at `signed` is accepted. Expiry is left to the
+    /// certificate's verifier.
     pub fn admits_signed(&self, serial: u128, signed: LogTime) -> bool {
         let is_good = |but: &Unlisted| !self.is_past(signed) && !but.revoked.contains(&serial);
         self.certificates.iter().any(|certificate| certificate.serial == serial)
             || self.unlisted.as_ref().is_some_and(is_good)
     }
 
-    /// Whether what was signed at this time is of whoever was removed or revoked. Certificates tell whole seconds.
+    /// Returns whether `signed` precedes the last removal or revocation. Certificates have a
+    /// resolution of one second.
     pub fn is_past(&self, signed: LogTime) -> bool {
         signed.0 / 1_000 < self.since.0 / 1_000
     }
 
-    /// The time since which certificates are good that are not listed. 0: since ever. None: none is.
+    /// Returns the signing time from which unlisted certificates are valid, where 0 means any time.
+    /// Returns `None` if none is valid.
     pub fn good_since(&self) -> Option<LogTime> {
         self.unlisted.as_ref().map(|_| self.since).filter(|since| *since < WHENEVER)
     }
 
-    /// Whether no certificate is good.
+    /// Returns whether all certificates are revoked.
     pub fn is_revoked(&self) -> bool {
         self.certificates.is_empty() && self.unlisted.is_none()
     }
 
-    /// Whether nobody comes in by the name as long as nobody has a role by hand.
+    /// Returns whether the name is barred until it is manually assigned a role.
     pub(crate) fn is_barred(&self) -> bool {
         self.certificates.is_empty() && self.unlisted.as_ref().is_some_and(|but| but.barred)
     }
 
-    /// When somebody of this name was removed, if nothing else is known of its certificates.
+    /// Returns when a holder of this name was removed, if that is all that this entry records.
     pub fn removed(&self) -> Option<LogTime> {
         let unlisted = self.unlisted.as_ref().filter(|_| self.certificates.is_empty())?;
         let is_all = unlisted.revoked.is_empty() && !unlisted.barred;
         (is_all && self.since > LogTime(0)).then_some(self.since)
     }
 
-    /// Whether one is that has not expired, as far as is known.
+    /// Returns whether the subject may have a valid, unexpired certificate.
     pub(crate) fn can_act(&self, now: LogTime) -> bool {
         self.good_since().is_some() || self.certificates.iter().any(|c| now < c.expires)
     }
@@ -124,7 +132,7 @@ impl Entity for Holder {
             });
         });
         let barred = unlisted.as_ref().is_some_and(|but| but.barred);
-        // As before there was such a thing.
+        // Omitted when unset, for hash compatibility with older states.
         if *since > LogTime(0) || barred {
             out.u64(since.0).u8(u8::from(barred));
         }

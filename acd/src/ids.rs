@@ -1,7 +1,8 @@
-//! Names and numbers of things. Each is parsed once, at the edge; inside the state machine a
-//! value of one of these types is known to be well formed.
+//! Identifiers and sequence numbers. Each is parsed once at the boundary, so values inside the
+//! state machine are always valid.
 //!
-//! What is not well formed is refused with a [`Rejection`], as a command is that has it: clients get the same code for both.
+//! Invalid input yields the same [`Rejection`] as a command that contains it, so clients get the
+//! same code in both cases.
 
 use alloc::string::String;
 use core::fmt;
@@ -21,13 +22,13 @@ fn is_slug(text: &str) -> bool {
         && all(rest, |b| plain(b) | matches!(b, b'.' | b'_' | b'-'))
 }
 
-/// Whether all bytes are of a kind. Nearly all are: looking at each to the end takes fewer instructions than
-/// asking after each whether to go on.
+/// Returns whether all bytes satisfy `is`. Does not short-circuit, which takes fewer instructions
+/// when nearly all input is valid.
 fn all(bytes: &[u8], is: impl Fn(&u8) -> bool) -> bool {
     bytes.iter().fold(true, |all, byte| all & is(byte))
 }
 
-/// A type of texts that are well formed: parsed once, cheap to clone.
+/// Declares a validated string type that is cheap to clone.
 macro_rules! text_type {
     ($(#[$doc:meta])* $name:ident, $kind:literal, $is_one:expr) => {
         $(#[$doc])*
@@ -45,7 +46,7 @@ macro_rules! text_type {
                 }
             }
 
-            /// It as text.
+            /// Returns the value as a string.
             pub fn as_str(&self) -> &str {
                 &self.0
             }
@@ -81,15 +82,15 @@ slug_type!(
     QueueId, "queue"
 );
 slug_type!(
-    /// An agent; also the name of the principal an agent logs in as.
+    /// Id of an agent, which is also the principal that the agent logs in as.
     AgentId, "agent"
 );
 slug_type!(
-    /// A site: a city.
+    /// Id of a site.
     SiteId, "site"
 );
 slug_type!(
-    /// A team of agents. There is one as long as somebody names it.
+    /// Id of a team of agents. A team exists as long as it is referenced.
     TeamId, "team"
 );
 slug_type!(
@@ -97,28 +98,28 @@ slug_type!(
     SkillId, "skill"
 );
 slug_type!(
-    /// A calendar of opening hours.
+    /// Id of a calendar of opening hours.
     CalendarId, "calendar"
 );
 slug_type!(
-    /// An entry of a list that agents choose from: a break, a disposition.
+    /// Id of a reason or disposition code.
     ChoiceId, "choice"
 );
 slug_type!(
-    /// A webhook.
+    /// Id of a webhook.
     WebhookId, "webhook"
 );
 slug_type!(
-    /// A type of events, or the first part of some: `contact.closed`, `agent`.
+    /// An event type or a prefix of event types, such as `contact.closed` or `agent`.
     EventName, "event"
 );
 slug_type!(
-    /// Name of an authenticated person or machine.
+    /// Name of an authenticated user or machine.
     PrincipalId, "principal"
 );
 
-/// The start of an invalid text, for an error message: at most 64 characters, with `?` for any but printable ASCII and letters
-/// or digits of other scripts.
+/// Returns the first 64 characters of an invalid string for an error message. Characters other than
+/// printable ASCII, letters and digits become `?`.
 pub(crate) fn excerpt(text: &str) -> String {
     text.chars()
         .take(limits::SLUG_BYTES_MAX + 1)
@@ -132,36 +133,39 @@ fn is_printable(text: &str, bytes_max: usize) -> bool {
 }
 
 text_type!(
-    /// A contact: 1–128 printable ASCII bytes without spaces, supplied by the ingress or made as a
-    /// UUIDv7. The id *is* the idempotency key of the enqueue.
+    /// Id of a contact, which is also the idempotency key of its enqueue request.
+    ///
+    /// 1–128 printable ASCII bytes without spaces, supplied by the ingress or generated as a
+    /// UUIDv7.
     ContactId,
     "contact",
     |text| is_printable(text, limits::CONTACT_ID_BYTES_MAX)
 );
 text_type!(
-    /// An alarm: what is wrong, and of what, as `site-lost:lviv`. 1–128 printable ASCII bytes without
-    /// spaces.
+    /// Id of an alarm: its kind and subject, such as `site-lost:lviv`. 1–128 printable ASCII bytes
+    /// without spaces.
     AlarmId,
     "alarm",
     |text| is_printable(text, limits::ALARM_ID_BYTES_MAX)
 );
 
-/// A number from the one counter of the state. Everything that is created or becomes free draws
-/// one, so comparing two of them compares their order in the log, even inside one log entry
-/// that carries many commands.
+/// A sequence number from the state's single counter.
+///
+/// One is assigned whenever something is created or becomes idle, so sequence numbers reflect log
+/// order, even within one entry.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Seq(pub u64);
 
-/// The fence of an offer: the [`Seq`] that made it. Unique for ever, so a command that carries a
-/// token can only mean that one offer.
+/// The fencing token of an offer: the [`Seq`] assigned to it. Tokens are never reused, so each
+/// identifies exactly one offer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct OfferToken(pub u64);
 
-/// The fence of an agent's session: the [`Seq`] of the log-in.
+/// The fencing token of an agent's session: the [`Seq`] of the login.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct SessionEpoch(pub u64);
 
-/// A drill: 1, 2, 3 …, never reused.
+/// Id of a drill. Sequential from 1 and never reused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct DrillId(pub u64);
 
@@ -171,7 +175,7 @@ impl fmt::Display for DrillId {
     }
 }
 
-/// A node: a number from a counter in the log, never reused.
+/// Id of a node. Assigned from a replicated counter and never reused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct NodeId(pub u64);
 
@@ -181,8 +185,10 @@ impl fmt::Display for NodeId {
     }
 }
 
-/// The revision of a configured object (site, queue, agent …). Starts at 1; each change adds 1;
-/// a command that expects another revision is refused as stale.
+/// The revision of a configured object, such as a site, queue or agent.
+///
+/// Starts at 1 and is incremented on each change. A command that expects a different revision is
+/// rejected as stale.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Revision(pub u64);
 
@@ -201,7 +207,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_slug_is_lower_case_ascii_of_at_most_63_bytes() {
+    fn slug_is_lowercase_ascii_up_to_63_bytes() {
         let long = "a".repeat(63);
         let too_long = "a".repeat(64);
         for good in ["a", "0", "kyiv", "a.b_c-d", long.as_str()] {
@@ -213,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn a_contact_id_is_printable_ascii_of_at_most_128_bytes() {
+    fn contact_id_is_printable_ascii_up_to_128_bytes() {
         let long = "x".repeat(128);
         let too_long = "x".repeat(129);
         for good in ["a", "Call:1@edge~7", long.as_str()] {

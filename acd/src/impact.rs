@@ -1,20 +1,22 @@
-//! Impact: consequences for the work if a site were drained or lost.
+//! Impact analysis: the effect on the workload if a site were drained or lost.
 //!
 //! ```text
-//! contacts ─┬─ with agents there: offers go back, conversations finish (drained) or are orphans (lost)
-//!           ├─ media there: wait on, unless their front end has streams to that site only
-//!           └─ by queue ─▶ load = what waits and is handled ÷ what the agents elsewhere can handle
+//! contacts ─┬─ with agents there: offers are requeued, conversations finish (drained) or are orphaned (lost)
+//!           ├─ media there: keep waiting, unless their ingress has streams to that site only
+//!           └─ by queue ─▶ load = waiting and handled contacts ÷ capacity of the agents elsewhere
 //! agents ────── with sessions there: no new work (drained), unreachable (lost)
 //! ```
 //!
-//! Load is by medium, for an agent who may have three chats at once may not have three calls: of each
-//! medium what waits and is handled is divided by how many of it the agents can have at once, and the
-//! parts are added up, as most media keep others out. 1,000 ‰ are all hands full. An agent who serves
-//! several queues counts fully in each of them, and once in the load of the whole centre; agents of
-//! extra queues, who may help in later steps, do not count.
+//! Load is computed per medium, because an agent who can take three chats cannot take three calls.
+//! Each medium's waiting and handled contacts are divided by the agents' concurrent capacity, and
+//! the results are summed because most media exclude each other. 1,000 ‰ is full capacity.
 //!
-//! The state machine itself refuses drills by these figures, and screens follow them. So they are worked out from a board, at
-//! the cost of one look at every agent and contact. What else a drain or a loss does, a [preview](crate::preview) tells.
+//! An agent who serves several queues counts fully in each, and once in the load of the whole
+//! centre. Agents of extra queues, who may help in later steps, do not count.
+//!
+//! The state machine rejects drills based on these figures, and user interfaces follow them. They
+//! are computed from a dashboard snapshot with one scan of all agents and contacts. For the other
+//! effects of a drain or loss, use a [preview](crate::preview).
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec;
@@ -30,62 +32,61 @@ use crate::metrics::Ratio;
 use crate::queue::Queue;
 use crate::site::Site;
 
-/// Consequences for the work if a site were drained or lost.
+/// The effect on the workload if a site were drained or lost.
 #[derive(Clone, Debug)]
 pub struct SiteImpact<'a> {
-    /// The site as in the state.
+    /// The site's state.
     pub site: &'a Site,
-    /// Its nodes, by number.
+    /// The site's nodes, sorted by id.
     pub nodes: Vec<NodeId>,
-    /// Agents with sessions there: they would get no new work, or be unreachable.
+    /// Agents with sessions at the site, who would get no new work or become unreachable.
     pub agents: AgentTally,
-    /// Contacts before agents there or being connected to them: they would go back to their places.
+    /// Contacts being offered or connected to the site's agents, which would be requeued.
     pub offered: u32,
-    /// Conversations of agents there, on hold included.
+    /// Conversations of the site's agents, including those on hold.
     pub talking: u32,
-    /// Contacts that agents there wrap up.
+    /// Contacts in wrap-up at the site.
     pub wrapping_up: u32,
-    /// Contacts that wait, or are stranded, with their media there.
+    /// Waiting or stranded contacts whose media is at the site.
     pub waiting: u32,
-    /// Contacts whose front end has streams to nodes of this site only: without these they would be
-    /// stranded or, in conversation, orphans.
+    /// Contacts whose ingress has streams only to this site's nodes. They would be stranded or
+    /// orphaned.
     pub cut_off: u32,
-    /// Load of the whole centre now.
+    /// Current load of the whole centre.
     pub load_now: Load,
-    /// Load of the whole centre without the agents there.
+    /// Load of the whole centre without the site's agents.
     pub load_then: Load,
-    /// Load of the whole centre with them: what a return would bring.
+    /// Load of the whole centre with the site's agents, as after a return to service.
     pub load_back: Load,
-    /// Queues that would notice, by id: agents there serve them, or have contacts of theirs.
+    /// The affected queues, sorted by id: those that the site's agents serve or have contacts from.
     pub queues: Vec<QueueImpact<'a>>,
 }
 
-/// Consequences for one queue.
+/// The effect on one queue.
 #[derive(Clone, Debug)]
 pub struct QueueImpact<'a> {
-    /// The queue as in the state.
+    /// The queue's state.
     pub queue: &'a Queue,
-    /// Contacts that wait.
+    /// Waiting contacts.
     pub waiting: u32,
-    /// Contacts with agents anywhere, offers and wrap-up included.
+    /// Contacts with agents at any site, including offers and wrap-up.
     pub handled: u32,
-    /// Those of them that are with agents there.
+    /// Contacts with agents at the site.
     pub handled_there: u32,
-    /// Agents with sessions there who serve it.
+    /// The queue's agents with sessions at the site.
     pub agents_there: AgentTally,
-    /// Agents who would be left: those with sessions at other sites in service.
+    /// The queue's remaining agents, who have sessions at other sites in service.
     pub agents_elsewhere: AgentTally,
-    /// Load with all agents.
+    /// Current load.
     pub load_now: Load,
-    /// Load without the agents there.
+    /// Load without the site's agents.
     pub load_then: Load,
-    /// Load with them.
+    /// Load with the site's agents.
     pub load_back: Load,
 }
 
 impl QueueImpact<'_> {
-    /// Whether those who are left could not do its work: there would be more than hands, or nobody who
-    /// serves it.
+    /// Returns whether the queue would be overloaded or left without agents.
     pub fn falls_short(&self) -> bool {
         let is_too_much = match self.load_then {
             Load::PerMille(load) => load > 1_000,
@@ -95,16 +96,16 @@ impl QueueImpact<'_> {
     }
 }
 
-/// Load: contacts that wait or are handled ÷ contacts that agents who are ready can handle at once.
+/// Waiting and handled contacts divided by the concurrent capacity of ready agents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Load {
     /// In thousandths, rounded half up.
     PerMille(u64),
-    /// There is work of a kind that nobody could take.
+    /// There is work in a medium that no agent could take.
     Nobody,
 }
 
-/// Contacts, or room for them, by medium.
+/// Contact counts or capacity per medium.
 type ByMedium = [u64; Medium::COUNT];
 
 fn load(work: &ByMedium, room: &ByMedium) -> Load {
@@ -118,7 +119,7 @@ fn load(work: &ByMedium, room: &ByMedium) -> Load {
     Load::PerMille(sum)
 }
 
-/// Counts of one queue, or of all, while the impact is being worked out.
+/// Accumulator for one queue or for the whole centre.
 #[derive(Clone, Copy, Default)]
 struct Count {
     waiting: u32,
@@ -126,22 +127,22 @@ struct Count {
     handled_there: u32,
     there: AgentTally,
     elsewhere: AgentTally,
-    /// Contacts that wait or are handled.
+    /// Waiting and handled contacts.
     work: ByMedium,
-    /// Contacts that agents can handle at once, there and elsewhere.
+    /// Concurrent capacity of the agents at the site and elsewhere.
     room_there: ByMedium,
     room_elsewhere: ByMedium,
 }
 
 impl Count {
-    /// Counts an agent with a session, there or at another site in service.
+    /// Counts an agent with a session at the site or at another site in service.
     fn add(&mut self, agent: &Agent, is_there: bool, takes_offers: bool) {
         let (tally, room) = match is_there {
             true => (&mut self.there, &mut self.room_there),
             false => (&mut self.elsewhere, &mut self.room_elsewhere),
         };
         tally.add(agent, takes_offers);
-        // Whoever will not be ready once free takes nothing more.
+        // An agent with a pending not-ready reason takes no more work.
         if agent.presence == Presence::Ready && agent.pending.is_none() {
             for (room, max) in room.iter_mut().zip(agent.capacity().max) {
                 *room += u64::from(max);
@@ -149,7 +150,7 @@ impl Count {
         }
     }
 
-    /// Load with the agents there, and without them.
+    /// Returns the load with and without the site's agents.
     fn loads(&self) -> (Load, Load) {
         let mut all = self.room_elsewhere;
         for (all, there) in all.iter_mut().zip(self.room_there) {
@@ -160,7 +161,7 @@ impl Count {
 }
 
 impl Centre {
-    /// Front ends whose streams all lead to nodes of this site, and that have some.
+    /// Returns the attached ingresses whose streams all lead to nodes of `site`.
     pub fn attached_only_at(&self, site: &SiteId) -> BTreeSet<PrincipalId> {
         let Some(slot) = self.sites.find(site.as_str()) else {
             return BTreeSet::new();
@@ -175,8 +176,9 @@ impl Centre {
 }
 
 impl Board {
-    /// The consequences for the work if a site were drained or lost; none: there is no such site.
-    /// `cut_off`: [`Centre::attached_only_at`] of when the board was taken.
+    /// Returns the effect of draining or losing a site, or `None` if the site does not exist.
+    ///
+    /// `cut_off` is the result of [`Centre::attached_only_at`] at the time of the snapshot.
     pub fn site_impact(
         &self,
         id: &SiteId,
@@ -188,7 +190,7 @@ impl Board {
         let (mut offered, mut talking, mut wrapping_up) = (0, 0, 0);
         let (mut waiting, mut cut) = (0, 0);
         for contact in self.contacts() {
-            // A question to a colleague is work for whoever has it, and nobody who waits.
+            // A consultation counts as work once an agent has it, but never as waiting.
             if contact.stage.is_waiting() && !contact.is_customer(self.rules) {
                 continue;
             }
@@ -210,12 +212,12 @@ impl Board {
                 count.handled += 1;
                 count.handled_there += is_there;
             }
-            // The others nobody could take now, whatever becomes of the site.
+            // Scheduled and stranded contacts cannot be offered now, whatever happens to the site.
             if with.is_some() || contact.stage == Stage::Queued {
                 let medium = contact.channel.medium().index();
                 count.work[medium] += 1;
                 whole.work[medium] += 1;
-                // As when its front end has lost its last stream.
+                // Mirrors the handling of an ingress's last lost stream.
                 let is_over = matches!(contact.stage, Stage::WrapUp { .. });
                 let needs_it = contact.channel.needs_ingress() && !is_over;
                 cut += u32::from(needs_it && cut_off.contains(&contact.ingress));
@@ -246,7 +248,7 @@ impl Board {
                 whole.add(agent, is_there, takes_offers);
             }
         }
-        // While the site gets no offers, its agents take nothing off the others.
+        // While the site takes no offers, its agents do not reduce the current load.
         let serves = self.site(there).state.takes_offers();
         let load_now = |with, without| if serves { with } else { without };
         let notices =

@@ -1,5 +1,5 @@
-//! Invariants that hold after every command, checked by looking at everything. For tests: it costs as
-//! much as the state is large.
+//! Invariants that hold after every command. The check scans the whole state and is meant for
+//! tests.
 
 use alloc::collections::BTreeSet;
 use alloc::format;
@@ -15,23 +15,26 @@ use crate::matching::Standing;
 use crate::roles::{Principal, Role, Roles};
 
 impl Centre {
-    /// Checks every invariant; says which one does not hold and for whom.
+    /// Checks all invariants, and describes the first violation.
     ///
-    /// - The incremental state hash is that of the whole state.
-    /// - An agent's work is exactly the contacts that are engaged with the agent, so a contact
-    ///   has at most one live offer or connection. Wrap-up of what was passed on comes on top.
-    /// - A waiting contact is in exactly one place: a demand class, or an agent's line.
-    /// - An agent whose site takes no offers, or who is not there, has no standing.
-    /// - Phones are at sites that exist, and whoever is offline has none of a session. Whoever has left one has a call there.
-    /// - No waiting contact and free agent fit each other.
-    /// - A contact that cannot be connected without its ingress is not in its place while that is
-    ///   gone, and nobody waits for an agent who is not there for it.
-    /// - Counts that follow from contacts agree with them.
-    /// - Nothing non-terminal is without a deadline that ends it.
-    /// - Certificates are listed once, no node's are, and an admin is left who has one that is good.
-    /// - Elevations and alarms are no more than there may be.
-    /// - Classes, lines and standings follow from agents and contacts as they are, so that they
-    ///   come out the same after a restore.
+    /// - The incremental state hash equals the hash of the whole state.
+    /// - An agent's work is exactly the contacts engaged with that agent, so a contact has at most
+    ///   one live offer or connection. Wrap-ups of transferred contacts add to the load.
+    /// - A queued contact is in exactly one place: a demand class or a preferred agent's list.
+    /// - An agent who is disconnected, or whose site takes no offers, is unavailable in the
+    ///   matcher.
+    /// - Phones are at existing sites, an offline agent has no session phone, and an agent with a
+    ///   previous phone has a call on it.
+    /// - No waiting contact matches an available agent.
+    /// - A contact that needs its ingress is not queued while the ingress is gone, and no contact
+    ///   waits for an agent who is not on duty for it.
+    /// - Derived counts agree with the contacts.
+    /// - Every non-terminal stage has a deadline.
+    /// - No certificate is listed twice or for a node, and an admin with a valid certificate
+    ///   remains.
+    /// - Elevations and alarms are within their limits.
+    /// - The matcher's classes, lists and ranks follow from the current agents and contacts, so
+    ///   that a restore reproduces them.
     pub fn check_invariants(&self) -> Result<(), String> {
         if self.state_hash() != self.recompute_state_hash() {
             return Err("the incremental hash differs from the hash of the whole state".into());

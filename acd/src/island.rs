@@ -1,17 +1,19 @@
-//! Islands: a city that is cut off from the majority serves its own callers, and gives everything back.
+//! Island mode: a site that is partitioned from the quorum serves its own callers, then merges the
+//! result into the cluster.
 //!
 //! ```text
-//! state of the cluster ── Isolated ──▶ island: its callers, its agents, a log of its own ── EndIsland
-//!                                          │ what is over, while it serves                  │ the rest
-//! cluster: keeps their places ◀── Adopt 0, 1, 2, … ─────────────────────────────────────────┘
+//! cluster state ── Isolated ──▶ island: own callers, agents and log ── EndIsland
+//!                                  │ closed contacts, while running        │ the rest
+//! cluster: keeps queue positions ◀─┴─ Adopt 0, 1, 2, … ────────────────────┘
 //! ```
 //!
-//! - An island has the voice calls that the connectors of its city have on the line, and those that begin there. All else would
-//!   be served on both sides.
-//! - It draws numbers that no other side draws, so offers and sessions are told apart when it is over.
-//! - What it hands back comes in parts, in their order, each once: a repeat changes nothing.
-//! - Contacts that are over become records, and count where and when they ended. Others go on as they are: nobody loses the place
-//!   in a queue, or the agent.
+//! - An island has the voice calls that its site's connectors carry, and those that start there.
+//!   Anything else would be served on both sides.
+//! - It assigns sequence numbers from its own range, so its offers and sessions stay distinct after
+//!   the merge.
+//! - The merge consists of parts that are applied in order and are idempotent.
+//! - Closed contacts become records, counted where and when they ended. Live contacts continue with
+//!   their queue position and agent.
 
 use alloc::vec::Vec;
 
@@ -29,72 +31,74 @@ use crate::limits::ISLAND_PART_BYTES;
 use crate::record::Record;
 use crate::time::LogTime;
 
-/// A city that served its own callers while it was cut off from the majority.
+/// A period in which a site served its own callers while partitioned from the quorum.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Island {
-    /// Random number of it, not 0.
+    /// The island's epoch, a random non-zero number.
     pub epoch: u64,
-    /// The city.
+    /// The island's site.
     pub site: SiteId,
-    /// Time at which it began.
+    /// Start time.
     pub began: LogTime,
-    /// Index of the last entry that it has of the log of the cluster.
+    /// Index of the last entry that the island has from the cluster's log.
     pub index: u64,
-    /// The last number that the cluster had drawn there.
+    /// The cluster's last sequence number at that entry.
     pub after: Seq,
-    /// Front ends that have come to it so far. It hands back their calls only: those of others may be on another island of the city.
+    /// The ingresses that have joined the island. Only their calls are merged, since other calls
+    /// may be on another island of the site.
     pub front_ends: Vec<PrincipalId>,
 }
 
-/// The island whose state this is.
+/// The status of the island that a state belongs to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OwnIsland {
-    /// Which one.
+    /// The island's identity.
     pub island: Island,
-    /// Since when it takes nothing more; none: it serves.
+    /// Time at which the island ended, or `None` while it is running.
     pub over: Option<LogTime>,
-    /// The person who ended it; none: it serves, or its node did.
+    /// The user who ended the island, or `None` if it is running or its node ended it.
     pub ended_by: Option<PrincipalId>,
-    /// Contacts that were over there.
+    /// Number of contacts closed on the island.
     pub closed: u32,
 }
 
-/// What an island has handed back so far.
+/// The progress of an island's merge into the cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GivenBack {
-    /// Which one.
+    /// The island's identity.
     pub island: Island,
-    /// The next part.
+    /// Index of the next expected part.
     pub next: u32,
-    /// Whether nothing more will come.
+    /// Whether the merge is complete.
     pub whole: bool,
-    /// Time at which the last part came.
+    /// Time at which the latest part was merged.
     pub at: LogTime,
-    /// Index of the entry with that part.
+    /// Log index of the latest part.
     pub index: u64,
-    /// Contacts that were over there.
+    /// Number of closed contacts merged.
     pub closed: u32,
-    /// Contacts that go on.
+    /// Number of live contacts merged.
     pub live: u32,
 }
 
 impl Island {
-    /// Whether a front end has come to it.
+    /// Returns whether an ingress has joined this island.
     pub fn has(&self, front_end: &str) -> bool {
         self.front_ends.iter().any(|known| known.as_str() == front_end)
     }
 
-    /// Whether a front end would lose calls here: it has handed back another island that this one knows nothing of, or this one is
-    /// given up.
+    /// Returns whether an ingress would lose calls by using this island, because it has since
+    /// worked on another merged island that this one does not know of, or because this island was
+    /// abandoned.
     pub fn is_out_of_date<'a>(
         &self,
         front_end: &str,
         given_back: impl Iterator<Item = &'a GivenBack> + Clone,
     ) -> bool {
         let is_unknown = |given: &GivenBack| match self.has(front_end) {
-            // It has left this one for that.
+            // The ingress left this island for the other.
             true => given.island.began > self.began,
-            // That came back after the last entry that this one has of the cluster.
+            // The other island was merged after this island's last cluster entry.
             false => given.index > self.index,
         };
         let mut worked_on =
@@ -102,7 +106,8 @@ impl Island {
         worked_on.any(is_unknown) || self.is_given_up(given_back)
     }
 
-    /// Whether the city has handed back later islands, to which all front ends of this one had gone.
+    /// Returns whether all of this island's ingresses moved to later islands of the site that have
+    /// been merged.
     fn is_given_up<'a>(&self, given_back: impl Iterator<Item = &'a GivenBack>) -> bool {
         let all = self.of_its_city(given_back).map(|given| &given.island);
         let later: Vec<_> = all.filter(|other| other.began > self.began).collect();
@@ -110,7 +115,7 @@ impl Island {
         !later.is_empty() && self.front_ends.iter().all(has_gone)
     }
 
-    /// The islands of its city of which the cluster has all.
+    /// Iterates over the fully merged islands of this island's site.
     fn of_its_city<'a>(
         &self,
         given_back: impl Iterator<Item = &'a GivenBack>,
@@ -151,19 +156,21 @@ impl GivenBack {
     }
 }
 
-/// Numbers that the islands of one node draw: those of a month at 100 a second.
+/// Size of each node's range of island sequence numbers. Lasts a month at 100 per second.
 const RANGE: u64 = 1 << 28;
-/// Nodes whose islands draw different numbers at the same time.
+/// Number of nodes whose islands can have disjoint ranges at the same time.
 const RANGES: u64 = 64;
 
-/// The number before the first one that an island draws. Those of the cluster, of islands that are over and of other nodes'
-/// islands are all left out. Half a million islands later they are still numbers that JavaScript can read.
+/// Returns the sequence number that precedes an island's first.
+///
+/// The range excludes those of the cluster, of ended islands and of other nodes' islands. After
+/// half a million islands, the numbers are still safe integers in JavaScript.
 pub(crate) fn before_first(drawn: Seq, node: NodeId) -> Seq {
     let round = RANGE * RANGES;
     Seq((drawn.0 / round + 1) * round + node.0 % RANGES * RANGE)
 }
 
-/// Makes the parts that an island hands back. The same records and the same state make the same parts again.
+/// A builder of an island's merge parts. The same records and state always produce the same parts.
 pub struct HandBack<'a> {
     centre: &'a Centre,
     own: &'a OwnIsland,
@@ -173,27 +180,29 @@ pub struct HandBack<'a> {
 }
 
 impl<'a> HandBack<'a> {
-    /// For the state of an island; none: it is that of a cluster.
+    /// Creates a builder for an island's state. Returns `None` for a cluster's state.
     pub fn new(centre: &'a Centre) -> Option<Self> {
         let own = centre.island()?;
         Some(Self { centre, own, part: 0, items: Vec::new(), bytes: 0 })
     }
 
-    /// The same from a part on, for who knows with which record that begins.
+    /// Like `new`, resuming at `part`. The caller must know the record with which that part starts.
     pub fn from_part(centre: &'a Centre, part: u32) -> Option<Self> {
         Some(Self { part, ..Self::new(centre)? })
     }
 
-    /// Adds a record of the island. They come in the order of its log, from the first one on. Returns a part when one is full.
+    /// Adds a record and returns a part if one is full. Records must be added in log order from the
+    /// start.
     pub fn add(&mut self, record: &Record) -> Option<ClusterCommand> {
         match record {
-            // The state has the time of agents until the end, and the cluster counts contacts anew.
+            // The state keeps the agents' time until the end, and the cluster recounts the
+            // contacts.
             Record::Tally(_) => None,
             record => self.push(Item::Record(encode_record(record).into())),
         }
     }
 
-    /// All other parts, with what goes on. None before the island is over.
+    /// Returns the remaining parts, which include the live state. Empty until the island has ended.
     pub fn rest(mut self) -> Vec<ClusterCommand> {
         let mut parts = Vec::new();
         if let Some(over) = self.own.over {
@@ -217,7 +226,8 @@ impl<'a> HandBack<'a> {
     fn take(&mut self, last: bool) -> ClusterCommand {
         let (part, items) = (self.part, core::mem::take(&mut self.items));
         (self.part, self.bytes) = (part + 1, 0);
-        // While the island draws numbers, the cluster must not go on behind them.
+        // The cluster must not advance into the island's range while the island is still assigning
+        // numbers.
         let drawn =
             if self.own.over.is_some() { self.centre.last_seq } else { self.own.island.after };
         let island = self.own.island.clone();
@@ -226,34 +236,36 @@ impl<'a> HandBack<'a> {
 }
 
 impl Centre {
-    /// The island whose state this is; none: it is that of a cluster.
+    /// Returns the island that this state belongs to, or `None` in a cluster.
     pub fn island(&self) -> Option<&OwnIsland> {
         self.island.as_ref()
     }
 
-    /// Whether this side has the calls of a front end. An island has those of the ones that came to it.
+    /// Returns whether this side has an ingress's calls. An island has only those of ingresses that
+    /// joined it.
     pub(crate) fn has_calls_of(&self, front_end: &PrincipalId) -> bool {
         self.island.as_ref().is_none_or(|own| own.island.has(front_end.as_str()))
     }
 
-    /// What islands have handed back lately, by epoch.
+    /// Iterates over recent island merges, sorted by epoch.
     pub fn given_back(&self) -> impl Iterator<Item = &GivenBack> + Clone {
         self.given_back.values()
     }
 
-    /// What one island has handed back; none: nothing yet, or long ago.
+    /// Returns an island's merge progress, or `None` if the merge has not started or has expired.
     pub fn given_back_by(&self, epoch: u64) -> Option<&GivenBack> {
         self.given_back.get(&epoch)
     }
 
-    /// Whether this is an island that its city has done without: no front end works here, and the cluster has all of the later
-    /// islands to which they went. So what it knows of calls is out of date.
+    /// Returns whether this island has been superseded, so that its view of calls is stale: it has
+    /// no attached ingress, and `cluster` has fully merged the later islands to which its ingresses
+    /// moved.
     pub fn is_passed_over(&self, cluster: &Centre) -> bool {
         let is_given_up = |own: &OwnIsland| own.island.is_given_up(cluster.given_back());
         !self.has_front_ends_at_work() && self.island().is_some_and(is_given_up)
     }
 
-    /// Whether this is an island to which a front end has a stream now.
+    /// Returns whether this is an island with an attached ingress.
     pub fn has_front_ends_at_work(&self) -> bool {
         let mut front_ends = self.island().into_iter().flat_map(|own| &own.island.front_ends);
         front_ends.any(|front_end| !self.streams_of(front_end).is_empty())
@@ -265,13 +277,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn no_two_sides_draw_the_same_numbers() {
+    fn sequence_ranges_are_disjoint() {
         let (kyiv, lviv) = (NodeId(1), NodeId(2));
         let cluster = Seq(5_000_000_000);
         let first = before_first(cluster, kyiv);
         let other = before_first(cluster, lviv);
         assert!(first > cluster && other.0 - first.0 == RANGE);
-        // The line was cut again before the first one was handed back, and again after that.
+        // Two more partitions occur before the first island is merged.
         let again = before_first(Seq(first.0 + 1_000), kyiv);
         assert!(again.0 > other.0 + RANGE);
         assert!(before_first(Seq(again.0 + 7), lviv) > before_first(again, kyiv));

@@ -1,22 +1,22 @@
-//! The contact centre itself: a pure, deterministic state machine that routes contacts to agents.
+//! The automatic call distributor (ACD): a pure, deterministic state machine that routes contacts
+//! to agents.
 //!
-//! [`Centre`] is the state of one replica. Entries of a log go in: a stamp and commands, each by an
-//! authenticated principal. Replies, refusals and events come out. The same log gives every replica
-//! the same events and the same [state hash](Centre::state_hash).
+//! [`Centre`] is the state of one replica. Its input is log entries, each a timestamp and commands
+//! from authenticated principals. Its output is replies, rejections and events. The same log gives
+//! every replica the same events and the same [state hash](Centre::state_hash).
 //!
-//! The crate never reads a clock, never does I/O, starts no thread and draws no random number:
-//! `no_std` and `clippy.toml` keep them out. A rule of the contact centre belongs here; a socket
-//! belongs in the crates around it.
+//! The crate never reads a clock, performs I/O, starts a thread or generates a random number, which
+//! `no_std` and `clippy.toml` enforce. Business rules belong here, and I/O belongs in the
+//! surrounding crates.
 //!
 //! # Applying an entry
 //!
-//! 1. [`Centre::begin`] moves log time to the leader's stamp; it never goes back.
-//! 2. [`Centre::execute`] carries out one command, as often as the entry has commands. It checks
-//!    everything before it changes anything, so a refused command leaves no trace, and afterwards no
-//!    waiting contact fits a free agent.
-//! 3. [`Centre::end`] fires due deadlines if no command did, and hashes some of what changed.
+//! 1. [`Centre::begin`] advances log time to the leader's timestamp. Log time never goes backwards.
+//! 2. [`Centre::execute`] applies each command of the entry. It validates before mutating, so a
+//!    rejected command leaves no trace. Afterwards, no waiting contact matches an available agent.
+//! 3. [`Centre::end`] fires due deadlines if no command did, and hashes some of the changes.
 //!
-//! One site, one agent and one call, which is offered to the agent at once:
+//! This example has one site, one agent and one call, which is offered to the agent immediately:
 //!
 //! ```
 //! use acd::Centre;
@@ -75,21 +75,22 @@
 //! # Ok::<(), acd::rejection::Rejection>(())
 //! ```
 //!
-//! # Where things are
+//! # Module overview
 //!
-//! - **What goes in**: [`command`], made of words that are parsed once and valid from then on
-//!   ([`ids`], [`text`], [`time`], [`channel`], [`config`]). [`roles`] says who may do what,
-//!   [`limits`] how much of everything there may be, [`rules`] since which version of the rules a
-//!   command exists.
-//! - **What comes out**: [`event`], [`reply`], [`rejection`], and the [`record`]s of closed contacts and
-//!   of administration, which are a chain ([`trail`]). [`naming`] tells whose they are.
-//! - **The state**: [`contact`], [`agent`], [`queue`], [`site`] and the other entities, in copy-on-write
-//!   pages ([`table`]). `apply` has what each command does, a file a subject; `matching` finds who
-//!   gets whom; `timers` knows what is due.
-//! - **A city that is cut off** serves its own callers, and gives everything back: [`island`].
-//! - **Reads**, worked out on request: [`board`], [`census`], [`explain`], [`impact`],
-//!   [`Centre::position`]. [`preview`] has what commands would do.
-//! - **Stored forms**: [`codec`] for the log, [`snapshot`] for the state.
+//! - **Input**: [`command`], built from types that are validated on parsing ([`ids`], [`text`],
+//!   [`time`], [`channel`], [`config`]). [`roles`] defines permissions, [`limits`] the size limits,
+//!   and [`rules`] the feature levels.
+//! - **Output**: [`event`], [`reply`], [`rejection`], and [`record`]s of closed contacts and
+//!   administrative actions. Audit entries form a hash chain ([`trail`]), and [`naming`] identifies
+//!   a record's customer.
+//! - **State**: [`contact`], [`agent`], [`queue`], [`site`] and the other entities, in
+//!   copy-on-write pages ([`table`]). `apply` has the command handlers, one file per topic;
+//!   `matching` pairs contacts with agents; `timers` tracks deadlines.
+//! - **Island mode**: [`island`] lets a partitioned site serve its own callers and merge
+//!   afterwards.
+//! - **Reads**, computed on request: [`board`], [`census`], [`explain`], [`impact`] and
+//!   [`Centre::position`]. [`preview`] predicts the effect of commands.
+//! - **Stored forms**: [`codec`] for the log and [`snapshot`] for the state.
 #![no_std]
 #![deny(clippy::float_arithmetic)]
 #![warn(missing_docs)]
@@ -163,12 +164,12 @@ pub mod voucher;
 pub mod way;
 pub mod webhook;
 
-/// [`alarm`] and [`elevation`] by one path.
+/// Re-exports of [`alarm`] and [`elevation`] under one path.
 pub mod duty {
     pub use crate::alarm::*;
     pub use crate::elevation::*;
 }
-/// [`dedup`] by another path.
+/// An alias of [`dedup`].
 pub use dedup as memory;
 
 pub use centre::{Centre, FIRST_EPOCH, StateToHash, Tables};

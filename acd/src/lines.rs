@@ -1,5 +1,4 @@
-//! Who may be on the same line: calls by the names of their customers, and agents by their phones. Both follow from
-//! the state.
+//! Derived indexes for detecting shared lines: calls by customer name, and agents by phone.
 
 use alloc::borrow::Cow;
 use alloc::collections::{BTreeMap, BTreeSet};
@@ -14,18 +13,18 @@ use crate::naming::{canonical, plain};
 use crate::rules;
 use crate::table::Slot;
 
-/// Live calls, by hashes of the names of their customers.
+/// Live calls, indexed by hashes of their customers' names.
 #[derive(Clone, Default)]
 pub(crate) struct Calls {
-    /// By the plain form of each name.
+    /// Index by the plain form of each name.
     plain: CallIndex,
-    /// By the canonical form, where that differs.
+    /// Index by the canonical form, where that differs.
     aliases: CallIndex,
 }
 
 type CallIndex = BTreeSet<(u64, Slot<Contact>)>;
 
-/// The hashes by which a contact is found. None: it is no call of a customer.
+/// Returns the hashes under which a contact is indexed. Empty unless it is a customer's call.
 pub(crate) fn hashes(contact: &Contact) -> impl Iterator<Item = u64> {
     names(contact).map(|name| hash(&name))
 }
@@ -35,7 +34,7 @@ fn names(contact: &Contact) -> impl Iterator<Item = Cow<'_, str>> {
     is_call.then(|| contact.reached_by()).into_iter().flatten()
 }
 
-/// The hash of the canonical form of a plain name, if the two differ.
+/// Returns the hash of a plain name's canonical form, if the two differ.
 fn alias(name: &str) -> Option<u64> {
     let canonical = (!name.is_ascii()).then(|| canonical(name))?;
     (canonical != name).then(|| hash(&canonical))
@@ -49,7 +48,7 @@ fn hash(name: &str) -> u64 {
     xxhash_rust::xxh3::xxh3_64(name.as_bytes())
 }
 
-/// The hash by which the customer with this name is found, however it is written.
+/// Returns the index hash of a customer name, regardless of its formatting.
 pub(crate) fn customer_of(name: &str) -> u64 {
     hash(&plain(name))
 }
@@ -71,12 +70,12 @@ impl Calls {
         }
     }
 
-    /// Calls whose customer has a name with this hash.
+    /// Iterates over the calls whose customer has a name with this hash.
     pub(crate) fn with(&self, name: u64) -> impl Iterator<Item = Slot<Contact>> {
         slots(&self.plain, name)
     }
 
-    /// Other calls of a contact's customer, each once, in no order that means anything.
+    /// Returns the other calls of a contact's customer, without duplicates and in arbitrary order.
     pub(crate) fn others(
         &self,
         slot: Slot<Contact>,
@@ -96,20 +95,20 @@ impl Calls {
     }
 }
 
-/// Agents by the phones at which they may have calls.
+/// Agents, indexed by the phones on which they may have calls.
 #[derive(Clone, Default)]
 pub(crate) struct Phones {
     agents: BTreeMap<(PhoneName, Option<SiteId>), Vec<Slot<Agent>>>,
-    /// Number of phones that agents share.
+    /// Number of phones with more than one agent.
     shared: usize,
 }
 
-/// Whether two phones are one.
+/// Returns whether two values denote the same phone.
 pub(crate) fn is_same(one: &Phone, other: &Phone) -> bool {
     key(one) == key(other)
 }
 
-/// A number outside is the same phone from every site.
+/// Returns a phone's index key. An external number is the same phone from every site.
 fn key(phone: &Phone) -> (PhoneName, Option<SiteId>) {
     (phone.name.clone(), (!phone.is_outside()).then(|| phone.site.clone()))
 }
@@ -135,13 +134,13 @@ impl Phones {
         self.shared > 0
     }
 
-    /// Those who share a phone with an agent, in no order that means anything.
+    /// Returns the other agents on `phone`, in arbitrary order.
     pub(crate) fn others(&self, phone: Option<&Phone>, agent: Slot<Agent>) -> Vec<Slot<Agent>> {
         let Some(phone) = phone.filter(|_| self.shared > 0) else { return Vec::new() };
         self.at(phone).filter(|other| *other != agent).collect()
     }
 
-    /// Those who may have calls at a phone, in the same way.
+    /// Iterates over the agents who may have calls on `phone`, in arbitrary order.
     pub(crate) fn at(&self, phone: &Phone) -> impl Iterator<Item = Slot<Agent>> {
         self.agents.get(&key(phone)).into_iter().flatten().copied()
     }

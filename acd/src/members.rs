@@ -1,8 +1,8 @@
-//! Membership: tokens by which nodes join, and which of the nodes should vote.
+//! Membership: join tokens and voter selection.
 //!
-//! Voters are few, odd in number, and spread so that no city has a majority of them: any city may then
-//! be lost. Who should vote is worked out here and nowhere else, so that whoever asks beforehand is
-//! told what will come of it.
+//! Voters are few, odd in number, and spread so that no site holds a quorum, which lets the cluster
+//! survive the loss of any site. Voters are selected only here, so previews always agree with the
+//! actual result.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -16,54 +16,55 @@ use crate::rejection::Rejection;
 use crate::site::NodeRole;
 use crate::time::LogTime;
 
-/// A token by which one node may join. Its secret is known to whoever made it and to the node that
-/// joins by it; here is its hash only.
+/// A single-use join token. Only its issuer and the joining node know the secret; the state holds
+/// only a hash.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct JoinToken {
     /// Number of the token.
     pub id: Seq,
-    /// The first 16 bytes of the SHA-256 of its public key, of which its secret is the seed.
+    /// The first 16 bytes of the SHA-256 of the token's public key, which is derived from the
+    /// secret.
     pub hash: u128,
-    /// The site of the node that joins by it; made when it does, if it is not there.
+    /// The joining node's site, which is created on joining if needed.
     pub site: SiteId,
-    /// Role that the node joins for.
+    /// The role with which the node joins.
     pub role: NodeRole,
-    /// Time at which it was issued.
+    /// Time of issue.
     pub issued: LogTime,
-    /// From when on it is not good any more.
+    /// The expiry time.
     pub expires: LogTime,
-    /// Its end; none: it is open until it expires.
+    /// How the token ended, or `None` if it is open until it expires.
     pub end: Option<TokenEnd>,
 }
 
-/// End of a token.
+/// How a join token ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TokenEnd {
-    /// A node joined by it.
+    /// A node redeemed the token.
     Used {
         /// The node that joined.
         node: NodeId,
         /// The first 16 bytes of the SHA-256 of its public key.
         key: u128,
-        /// Random number of its disk, new each time the disk is set up.
+        /// Random id of its disk, regenerated each time the disk is initialised.
         incarnation: u128,
         /// Time at which it joined.
         at: LogTime,
     },
-    /// It was taken back.
+    /// The token was revoked.
     Revoked {
-        /// Time at which it was taken back.
+        /// Time of the revocation.
         at: LogTime,
     },
 }
 
 impl JoinToken {
-    /// Whether somebody could still join by it.
+    /// Returns whether the token can still be redeemed.
     pub fn is_open(&self, now: LogTime) -> bool {
         self.end.is_none() && now < self.expires
     }
 
-    /// Time of its end; now, if it is still good.
+    /// Returns the time at which the token ended, or `now` if it is still open.
     pub(crate) fn ended(&self, now: LogTime) -> LogTime {
         match self.end {
             Some(TokenEnd::Used { at, .. } | TokenEnd::Revoked { at }) => at,
@@ -71,12 +72,14 @@ impl JoinToken {
         }
     }
 
-    /// Whether a node with this key and disk may join by it; the node it has become, if it has.
+    /// Checks whether a node with this key and disk may redeem the token.
+    ///
+    /// Returns the node's id if it has already done so, even after expiry, because the first reply
+    /// may have been lost.
     ///
     /// # Errors
     ///
-    /// Why not. Who has joined by it is told so after it has expired, too: the answer may have been
-    /// lost.
+    /// Fails if the token was used by another node, was revoked or has expired.
     pub fn may_redeem(
         &self,
         key: u128,
@@ -97,7 +100,7 @@ impl JoinToken {
     }
 }
 
-/// A join token as the state keeps it.
+/// A join token as stored in the state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct IssuedToken {
     pub(crate) token: JoinToken,
@@ -106,7 +109,7 @@ pub(crate) struct IssuedToken {
 }
 
 impl IssuedToken {
-    /// Its part of the state hash.
+    /// Writes the token's contribution to the state hash.
     pub(crate) fn digest(&self, out: &mut Digest) {
         let Self { token: JoinToken { id, hash, site, role, issued, expires, end }, replaces } =
             self;
@@ -126,41 +129,44 @@ impl IssuedToken {
     }
 }
 
-/// A new beginning with one node, after a loss of the quorum or from a backup.
+/// A recovery from a single node, after quorum loss or from a backup.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Recovery {
-    /// Random number of the life of the cluster that began.
+    /// The new epoch, a random number.
     pub epoch: u64,
-    /// Time at which it began.
+    /// Time of the recovery.
     pub at: LogTime,
-    /// The last number that its state knew as drawn: the life before may have drawn more. 0: the rules were older than 4.
+    /// The last sequence number in the recovered state; the previous epoch may have assigned more.
+    /// 0 below feature level 4.
     pub known: Seq,
 }
 
-/// A node that may vote.
+/// A voter candidate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Seat<'a> {
-    /// Number of the node.
+    /// The node's id.
     pub node: NodeId,
-    /// The site it is at.
+    /// The node's site.
     pub site: &'a SiteId,
-    /// Whether it votes already.
+    /// Whether the node is already a voter.
     pub votes: bool,
 }
 
-/// Chooses the voters among those who may vote: by number, rising.
+/// Chooses the voters among the candidates and returns them in id order.
 ///
-/// Five or three such that no site has a majority, if they can be had; whoever votes already goes
-/// first, then whoever has the lowest number. Otherwise, with one or two sites, the largest odd number
-/// such that the majority is at one of them: of the other a line may break and nothing stops.
+/// If possible, chooses five or three such that no site has a quorum, preferring current voters and
+/// then low ids. Otherwise, with one or two sites, chooses the largest odd number such that one
+/// site has a quorum, so that the cluster survives losing the link to the other.
 pub fn spread(seats: &[Seat<'_>]) -> Vec<NodeId> {
     spread_replacing(seats, &[])
 }
 
-/// Chooses the voters like [`spread`] while some voters are being retired. `vacated` has the site of each of those.
+/// Chooses the voters like [`spread`] while some voters are being retired. `vacated` lists the site
+/// of each retiring voter.
 ///
-/// A vacated vote stays at its site if possible: the site's newest node, which is the replacement machine, takes
-/// precedence over spares and witnesses elsewhere. The number of voters is the same as with [`spread`].
+/// A vacated vote stays at its site if possible: the site's newest node, which is the replacement
+/// machine, takes precedence over spares and witnesses elsewhere. The number of voters is the same
+/// as with [`spread`].
 pub fn spread_replacing(seats: &[Seat<'_>], vacated: &[&SiteId]) -> Vec<NodeId> {
     let mut heirs = Vec::new();
     for site in vacated {
@@ -187,7 +193,8 @@ pub fn spread_replacing(seats: &[Seat<'_>], vacated: &[&SiteId]) -> Vec<NodeId> 
             return sorted(chosen);
         }
     }
-    // The site with most seats; of equals the one with most voters, then the one with the first seat.
+    // The site with the most candidates. Ties go to the most current voters, then the lowest node
+    // id.
     let home = sites.values().max_by(|a, b| {
         let voting = |seats: &[&Seat<'_>]| seats.iter().filter(|seat| seat.votes).count();
         let first = |seats: &[&Seat<'_>]| seats.iter().map(|seat| seat.node).min();
@@ -214,18 +221,18 @@ fn sorted(mut nodes: Vec<NodeId>) -> Vec<NodeId> {
     nodes
 }
 
-/// Losses that a cluster survives with certain voters.
+/// The site losses that a set of voters tolerates.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Survival {
-    /// Whether it goes on by itself when any one site is lost.
+    /// Whether the cluster keeps quorum after the loss of any one site.
     pub automatic: bool,
-    /// The sites without which nobody can decide, by id.
+    /// The sites whose loss would break quorum, sorted by id.
     pub needed: Vec<SiteId>,
-    /// Explanation, with the change that would help; empty if it survives the loss of any site.
+    /// An explanation with a remedy. Empty if the cluster survives the loss of any site.
     pub why: String,
 }
 
-/// Losses that a cluster with voters at these sites, one for each voter, survives.
+/// Evaluates the fault tolerance of a cluster, given the site of each voter.
 pub fn survival<'a>(voters: impl IntoIterator<Item = &'a SiteId>) -> Survival {
     let mut sites: BTreeMap<&SiteId, usize> = BTreeMap::new();
     for site in voters {

@@ -1,9 +1,9 @@
-//! Counters. Integers only, counted in the interval in which waiting *ended*; ratios are computed
-//! by readers.
+//! Integer counters, attributed to the interval in which a wait *ended*. Readers compute the
+//! ratios.
 //!
-//! Each block keeps the running interval of 15 minutes, the one before, and the reporting day.
-//! Blocks roll over when they are next written to; a reader asks for a point in time and gets
-//! zeros for an interval in which nothing was counted.
+//! Each block holds the current 15-minute interval, the previous interval and the reporting day.
+//! Blocks roll over lazily on the next write. A reader passes a point in time and gets zeros for an
+//! interval in which nothing was counted.
 
 use crate::alarm::JUDGED_MIN;
 use crate::config::{ServiceTarget, Settings};
@@ -12,46 +12,46 @@ use crate::limits;
 use crate::record::Outcome;
 use crate::time::{LogTime, Millis};
 
-/// Upper bounds of the waiting-time histogram's buckets, in seconds; the last one is open.
+/// Upper bounds of the wait time histogram's buckets, in seconds. A final bucket is unbounded.
 pub const WAIT_BUCKETS_S: [u64; 11] = [5, 10, 15, 20, 30, 45, 60, 120, 300, 600, 1_800];
-/// Buckets of the waiting-time histogram.
+/// Number of buckets in the wait time histogram.
 pub const WAIT_BUCKETS: usize = WAIT_BUCKETS_S.len() + 1;
 
-/// A set of counters that can be added up and hashed.
+/// A set of counters that can be summed and hashed.
 pub trait Counters: Copy + Default + PartialEq {
-    /// Writes every counter.
+    /// Writes every counter to `out`.
     fn digest(&self, out: &mut Digest);
 }
 
-/// Counters over time.
+/// Counters for the current interval, the previous interval and the day.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Block<C> {
     /// Start of the interval that `interval` counts.
     pub interval_start: LogTime,
     /// Start of the day that `today` counts.
     pub day_start: LogTime,
-    /// The running interval.
+    /// The current interval.
     pub interval: C,
-    /// The interval before it.
+    /// The previous interval.
     pub previous: C,
     /// The reporting day.
     pub today: C,
 }
 
-/// The start of the metrics interval that `now` is in.
+/// Returns the start of the statistics interval that contains `now`.
 pub fn interval_start(now: LogTime) -> LogTime {
     LogTime(now.0 / limits::INTERVAL.0 * limits::INTERVAL.0)
 }
 
 impl<C: Counters> Block<C> {
-    /// The block as a reader at `now` should see it.
+    /// Returns the block rolled over to `now`.
     pub fn at(&self, now: LogTime, settings: &Settings) -> Self {
         let mut block = *self;
         block.roll(now, settings);
         block
     }
 
-    /// The counters of the day as a reader at `now` should see them.
+    /// Returns the day's counters as of `now`.
     pub(crate) fn today_at(&self, now: LogTime, settings: &Settings) -> C {
         let is_over =
             self.interval_start != interval_start(now) && self.day_start != settings.day_start(now);
@@ -65,7 +65,7 @@ impl<C: Counters> Block<C> {
             self.previous = if follows { self.interval } else { C::default() };
             self.interval = C::default();
             self.interval_start = interval;
-            // A day can only begin where an interval does.
+            // A day can only start on an interval boundary.
             let day = settings.day_start(now);
             if self.day_start != day {
                 self.today = C::default();
@@ -74,7 +74,7 @@ impl<C: Counters> Block<C> {
         }
     }
 
-    /// Counts in the running interval and the day.
+    /// Applies `add` to the current interval and the day.
     pub(crate) fn count(&mut self, now: LogTime, settings: &Settings, add: impl Fn(&mut C)) {
         self.roll(now, settings);
         add(&mut self.interval);
@@ -85,7 +85,7 @@ impl<C: Counters> Block<C> {
         out.u64s([self.interval_start.0, self.day_start.0]);
         for counters in [&self.interval, &self.previous, &self.today] {
             if *counters == C::default() {
-                out.u8(0); // Most agents have counted nothing yet: keep their hash cheap.
+                out.u8(0); // Most agents have no counts yet, so keep their hash cheap.
             } else {
                 counters.digest(out.u8(1));
             }
@@ -93,7 +93,7 @@ impl<C: Counters> Block<C> {
     }
 }
 
-/// A count that stops at its largest value instead of starting over.
+/// Adds to a counter, saturating on overflow.
 fn add(counter: &mut u32, more: u32) {
     *counter = counter.saturating_add(more);
 }
@@ -105,55 +105,56 @@ fn add_ms(counter: &mut u64, more: Millis) {
 /// Counters of a queue or a site.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct QueueCounters {
-    /// Contacts whose waiting ended, however.
+    /// Contacts whose wait ended for any reason.
     pub offered: u32,
-    /// Of them answered.
+    /// Answered contacts.
     pub answered: u32,
-    /// Answered within the target.
+    /// Contacts answered within the service level threshold.
     pub answered_in_target: u32,
-    /// Left before they were answered.
+    /// Contacts abandoned before being answered.
     pub abandoned: u32,
-    /// Of them within the target.
+    /// Contacts abandoned within the service level threshold.
     pub abandoned_in_target: u32,
-    /// Of them so early that they count as misdialled.
+    /// Contacts abandoned early enough to count as misdials.
     pub short_abandons: u32,
-    /// Went to another queue without an agent, or became a callback, because of length, wait,
-    /// closure or drain, or because a supervisor or the deletion of the queue moved it.
+    /// Contacts that moved to another queue or became a callback because of queue length, wait,
+    /// closure, a drain, a supervisor or the queue's deletion.
     pub overflowed: u32,
-    /// Turned away: closed or full.
+    /// Contacts rejected because the queue was closed or full, or the maximum wait expired.
     pub rejected: u32,
-    /// Became a callback.
+    /// Contacts that became a callback.
     pub callbacks: u32,
-    /// Given up: ingress lost, removed, withdrawn.
+    /// Contacts that lost their ingress, or were removed or withdrawn.
     pub lost: u32,
-    /// Passed on by an agent after being answered.
+    /// Contacts transferred by an agent after being answered.
     pub transferred: u32,
     /// Offers that an agent declined.
     pub declined: u32,
-    /// Offers that rang in vain.
+    /// Missed offers (RONA).
     pub rona: u32,
     /// Contacts whose handling ended.
     pub handled: u32,
-    /// Sum of waiting of the answered, ms.
+    /// Total wait of answered contacts, in ms.
     pub wait_ms: u64,
-    /// Longest wait, answered or not, ms.
+    /// Longest wait, answered or not, in ms.
     pub wait_max_ms: u64,
-    /// Sum of conversation without hold, ms.
+    /// Total talk time excluding hold, in ms.
     pub talk_ms: u64,
-    /// Sum of hold, ms.
+    /// Total hold time, in ms.
     pub hold_ms: u64,
-    /// Sum of wrap-up, ms.
+    /// Total wrap-up time, in ms.
     pub wrap_up_ms: u64,
-    /// Waiting of the answered, by [`WAIT_BUCKETS_S`].
+    /// Histogram of answered contacts' waits, bucketed by [`WAIT_BUCKETS_S`].
     pub wait_histogram: [u32; WAIT_BUCKETS],
-    /// Of the rejected and overflowed those for whom the queue was closed. That is planned, and no bad service.
+    /// Contacts rejected or overflowed because the queue was closed. Closures are planned and do
+    /// not affect the service level.
     pub closed: u32,
 }
 
 impl QueueCounters {
-    /// Adds what was counted elsewhere. Sums stop at their largest value, so their order is no matter.
+    /// Adds `other` to these counters. Sums saturate, so the order of merges does not matter.
     pub fn merge(&mut self, other: &Self) {
-        // No `..`: a new counter must be added up.
+        // No `..`, so that a new counter cannot be omitted.
         let Self {
             offered,
             answered,
@@ -202,7 +203,7 @@ impl QueueCounters {
         add(&mut self.closed, *closed);
     }
 
-    /// Waiting ended with an answer.
+    /// Counts an answered contact.
     pub(crate) fn answer(&mut self, waited: Millis, target: Millis) {
         add(&mut self.offered, 1);
         add(&mut self.answered, 1);
@@ -213,7 +214,7 @@ impl QueueCounters {
         add(&mut self.wait_histogram[bucket.unwrap_or(WAIT_BUCKETS - 1)], 1);
     }
 
-    /// Waiting ended because the customer left.
+    /// Counts an abandoned contact.
     pub(crate) fn abandon(&mut self, waited: Millis, target: Millis, short: Millis) {
         add(&mut self.offered, 1);
         add(&mut self.abandoned, 1);
@@ -222,7 +223,7 @@ impl QueueCounters {
         self.wait_max_ms = self.wait_max_ms.max(waited.0);
     }
 
-    /// Waiting ended in another way.
+    /// Counts a wait that ended in neither an answer nor an abandon.
     fn end_otherwise(&mut self, waited: Millis, how: WaitEnd) {
         add(&mut self.offered, 1);
         let counter = match how {
@@ -234,13 +235,13 @@ impl QueueCounters {
         self.wait_max_ms = self.wait_max_ms.max(waited.0);
     }
 
-    /// Waiting went on in another queue, perhaps because this one was closed.
+    /// Counts a contact that overflowed to another queue.
     pub(crate) fn overflow(&mut self, waited: Millis, was_closed: bool) {
         self.end_otherwise(waited, WaitEnd::Overflowed);
         add(&mut self.closed, u32::from(was_closed));
     }
 
-    /// A contact was closed that nobody answered.
+    /// Counts a contact that closed unanswered.
     pub(crate) fn end_unanswered(
         &mut self,
         outcome: Outcome,
@@ -257,7 +258,7 @@ impl QueueCounters {
         }
     }
 
-    /// Notes that it ended so because the queue was closed.
+    /// Counts the contact in `closed` if `outcome` is due to a closed queue.
     pub(crate) fn end_closed(&mut self, outcome: Outcome) {
         let is_closed = matches!(outcome, Outcome::TurnedAwayClosed | Outcome::Flushed);
         add(&mut self.closed, u32::from(is_closed));
@@ -271,12 +272,12 @@ impl QueueCounters {
         add_ms(&mut self.wrap_up_ms, wrap_up);
     }
 
-    /// Adds the wrap-up of a contact whose handling was counted before.
+    /// Adds the wrap-up of a contact whose handling was already counted.
     pub(crate) fn wrap_up(&mut self, spent: Millis) {
         add_ms(&mut self.wrap_up_ms, spent);
     }
 
-    /// A waiting contact became a callback; its waiting goes on.
+    /// Counts a contact that became a callback. Its wait continues.
     pub(crate) fn become_callback(&mut self, overflow: bool) {
         add(&mut self.callbacks, 1);
         add(&mut self.overflowed, u32::from(overflow));
@@ -294,13 +295,13 @@ impl QueueCounters {
         add(&mut self.rona, 1);
     }
 
-    /// Whether they say how a queue does: of a few contacts, each would be a large share.
+    /// Returns whether the sample is large enough for a meaningful service level.
     pub fn is_telling(&self) -> bool {
         self.served() >= JUDGED_MIN
     }
 
-    /// The counters by which a queue is judged now: those of its running interval as soon as they say anything, and until
-    /// then with those of the interval before.
+    /// Returns the counters for the current service level: those of the current interval, plus
+    /// those of the previous one until the sample is large enough.
     pub fn lately(running: &Self, before: &Self) -> Self {
         let mut lately = *running;
         if !running.is_telling() {
@@ -309,12 +310,13 @@ impl QueueCounters {
         lately
     }
 
-    /// Those who came while the queue was open: service is judged by them.
+    /// Returns the number of contacts offered while the queue was open, on which the service level
+    /// is based.
     pub fn served(&self) -> u32 {
         self.offered.saturating_sub(self.closed)
     }
 
-    /// The four usual service levels.
+    /// Computes the service level by the four standard formulas.
     pub fn service_level(&self) -> ServiceLevel {
         let (answered_in, abandoned_in) = (self.answered_in_target, self.abandoned_in_target);
         let offered = self.served();
@@ -327,25 +329,25 @@ impl QueueCounters {
         }
     }
 
-    /// Average speed of answer in ms: Σ wait of the answered / answered.
+    /// Returns the average speed of answer (ASA) in ms: total wait of answered contacts / answered.
     pub fn asa_ms(&self) -> Ratio {
         Ratio::new(self.wait_ms, u64::from(self.answered))
     }
 
-    /// Average handling time in ms: (talk + hold + wrap-up) / handled.
+    /// Returns the average handle time (AHT) in ms: (talk + hold + wrap-up) / handled.
     pub fn aht_ms(&self) -> Ratio {
         let handling = self.talk_ms.saturating_add(self.hold_ms).saturating_add(self.wrap_up_ms);
         Ratio::new(handling, u64::from(self.handled))
     }
 
-    /// Abandoned (short ones apart) / offered.
+    /// Returns the abandon rate: (abandoned − short abandons) / offered.
     pub fn abandon_rate(&self) -> Ratio {
         let abandoned = self.abandoned.saturating_sub(self.short_abandons);
         Ratio::new(u64::from(abandoned), u64::from(self.offered))
     }
 }
 
-/// End of waiting with neither an answer nor an abandon.
+/// The end of a wait that is neither an answer nor an abandon.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum WaitEnd {
     Overflowed,
@@ -355,7 +357,7 @@ enum WaitEnd {
 
 impl Counters for QueueCounters {
     fn digest(&self, out: &mut Digest) {
-        // No `..`: a new counter must be hashed.
+        // No `..`, so that a new counter cannot be omitted.
         let Self {
             offered,
             answered,
@@ -397,23 +399,23 @@ pub struct AgentCounters {
     pub answered: u32,
     /// Contacts whose handling ended.
     pub handled: u32,
-    /// Contacts passed on.
+    /// Contacts that the agent transferred.
     pub transferred: u32,
     /// Offers that the agent declined.
     pub declined: u32,
-    /// Offers that rang in vain.
+    /// Missed offers (RONA).
     pub rona: u32,
-    /// Conversation without hold, ms.
+    /// Talk time excluding hold, in ms.
     pub talk_ms: u64,
-    /// Time on hold, ms.
+    /// Hold time, in ms.
     pub hold_ms: u64,
-    /// Time of wrap-up, ms.
+    /// Wrap-up time, in ms.
     pub wrap_up_ms: u64,
-    /// Time with at least one contact, ms.
+    /// Time with at least one contact, in ms.
     pub handling_ms: u64,
-    /// Time ready without any contact, ms.
+    /// Time ready and without contacts, in ms.
     pub available_ms: u64,
-    /// Time not ready for a reason that counts as work, ms.
+    /// Time not ready for a reason that counts as work, in ms.
     pub at_work_ms: u64,
 }
 
@@ -429,7 +431,7 @@ impl AgentCounters {
         add_ms(&mut self.wrap_up_ms, wrap_up);
     }
 
-    /// Adds the wrap-up of a contact whose handling was counted before.
+    /// Adds the wrap-up of a contact whose handling was already counted.
     pub(crate) fn wrap_up(&mut self, spent: Millis) {
         add_ms(&mut self.wrap_up_ms, spent);
     }
@@ -455,7 +457,7 @@ impl AgentCounters {
         add_ms(&mut self.at_work_ms, otherwise);
     }
 
-    /// Occupancy: handling / (handling + available).
+    /// Returns the occupancy: handling / (handling + available).
     pub fn occupancy(&self) -> Ratio {
         Ratio::new(self.handling_ms, self.handling_ms.saturating_add(self.available_ms))
     }
@@ -478,30 +480,30 @@ impl Counters for AgentCounters {
         } = *self;
         out.u32s([answered, handled, transferred, declined, rona]);
         out.u64s([talk_ms, hold_ms, wrap_up_ms, handling_ms, available_ms]);
-        // Nothing without any: as before there were such reasons.
+        // Omitted when zero, for hash compatibility with older states.
         if at_work_ms != 0 {
             out.u64(at_work_ms);
         }
     }
 }
 
-/// Counters of the calls that agents made to customers, of a queue or an agent.
+/// Outbound call counters of a queue or an agent.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct OutgoingCounters {
-    /// Calls.
+    /// Calls placed.
     pub calls: u32,
-    /// Of them those that the customer answered.
+    /// Calls that the customer answered.
     pub reached: u32,
-    /// Conversation, hold and wrap-up, until the customer was passed on, ms.
+    /// Talk, hold and wrap-up time up to any transfer, in ms.
     pub handling_ms: u64,
-    /// Of it conversation without hold, ms.
+    /// Talk time excluding hold, in ms.
     pub talk_ms: u64,
 }
 
 impl OutgoingCounters {
-    /// Adds what was counted elsewhere.
+    /// Adds `other` to these counters.
     pub fn merge(&mut self, other: &Self) {
-        // No `..`: a new counter must be added up.
+        // No `..`, so that a new counter cannot be omitted.
         let Self { calls, reached, handling_ms, talk_ms } = other;
         add(&mut self.calls, *calls);
         add(&mut self.reached, *reached);
@@ -524,7 +526,7 @@ impl OutgoingCounters {
         }
     }
 
-    /// Adds the wrap-up of an agent who had passed the customer on.
+    /// Adds the wrap-up of an agent who transferred the customer.
     pub(crate) fn wrap_up(&mut self, spent: Millis) {
         add_ms(&mut self.handling_ms, spent);
     }
@@ -537,22 +539,22 @@ impl Counters for OutgoingCounters {
     }
 }
 
-/// A fraction whose denominator may be zero: then there is no data.
+/// A fraction. A zero denominator means that there is no data.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Ratio {
-    /// Numerator: those that count.
+    /// The numerator.
     pub part: u64,
-    /// Denominator: all of them.
+    /// The denominator.
     pub of: u64,
 }
 
 impl Ratio {
-    /// `part` / `of`.
+    /// Creates the ratio `part / of`.
     pub fn new(part: u64, of: u64) -> Self {
         Self { part, of }
     }
 
-    /// The ratio times `scale`, rounded half up; none: no data.
+    /// Returns the ratio times `scale`, rounded half up, or `None` if there is no data.
     pub fn scaled(self, scale: u64) -> Option<u64> {
         if self.of == 0 {
             return None;
@@ -561,13 +563,13 @@ impl Ratio {
         u64::try_from(wide / (u128::from(self.of) * 2)).ok()
     }
 
-    /// Tenths of a percent, rounded half up; none: no data.
+    /// Returns the ratio in thousandths, rounded half up, or `None` if there is no data.
     pub fn per_mille(self) -> Option<u64> {
         self.scaled(1_000)
     }
 }
 
-/// The four usual service levels, side by side.
+/// The service level by the four standard formulas, which differ in how they treat abandons.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ServiceLevel {
     /// Answered in target / (offered − abandoned in target).

@@ -1,7 +1,9 @@
-//! Mutations: bugs that a test switches on to see that the fault tests find them. Debug builds have them, and
-//! release builds with the feature `mutations`. In all others every [`mutated!`] is `false`.
+//! Injectable bugs for mutation testing of the fault tests.
+//!
+//! They exist in debug builds and in release builds with the `mutations` feature. In other builds,
+//! every [`mutated!`] is `false`.
 
-/// Whether a centre has a bug; a constant in release builds.
+/// Evaluates to whether a centre has the given mutation. Constant `false` without mutation support.
 #[cfg(any(debug_assertions, feature = "mutations"))]
 macro_rules! mutated {
     ($centre:expr, $which:ident) => {
@@ -15,34 +17,33 @@ macro_rules! mutated {
     };
 }
 
-/// A bug of the state machine.
+/// A bug that can be injected into the state machine.
 #[cfg(any(debug_assertions, feature = "mutations"))]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mutation {
-    /// Commands are carried out whatever offer token or session epoch they carry.
+    /// Offer tokens and session epochs are not checked.
     FenceNotChecked,
-    /// A contact that comes back to a queue begins at its end.
+    /// A requeued contact goes to the back of the queue.
     ArrivalResetOnRequeue,
-    /// Closed contacts and first answers to requests are state like any other, but nobody thought
-    /// of them when writing snapshots or the state hash.
+    /// The deduplication tables are omitted from snapshots and the state hash.
     MemoryNotInSnapshot,
-    /// A gap without a leader is announced, and uses up people's time all the same.
+    /// A leaderless gap is announced but still counts as attended time.
     DeadlineInGap,
-    /// Contacts that become matchable together are matched in another order.
+    /// Contacts that become matchable together are matched in a different order.
     OtherOrder,
-    /// An island draws the same numbers as the cluster.
+    /// An island assigns the same sequence numbers as the cluster.
     IslandNumbers,
-    /// An island goes on with the counters of the cluster.
+    /// An island continues the cluster's interval statistics.
     IslandTally,
-    /// An island serves the contacts of other cities, too.
+    /// An island also serves other sites' contacts.
     OtherCalls,
-    /// What an island hands back is taken as often as it comes.
+    /// Repeated merge parts are applied again.
     AdoptRepeats,
 }
 
 #[cfg(any(debug_assertions, feature = "mutations"))]
 impl crate::Centre {
-    /// Puts a bug into this replica. A restored centre has none.
+    /// Injects a bug into this replica. Mutations do not survive a restore.
     pub fn mutate(&mut self, mutation: Option<Mutation>) {
         self.mutation = mutation;
     }

@@ -1,8 +1,8 @@
-//! Who is who by what was written: one customer is one, however a number or an address is written, and whoever withholds it
-//! is nobody.
+//! Customer identity: normalises numbers and addresses so that a customer is recognised however
+//! they are written, and detects withheld ones.
 //!
-//! Only what is compared has this form. Attributes stay as front ends sent them, but for numbers that the centre
-//! [completes](crate::config::NumberPlan).
+//! Normalised forms are used only for comparison. Attributes stay as the ingress sent them, except
+//! for numbers that the centre [completes](crate::config::NumberPlan).
 
 mod folding;
 mod unicode_14;
@@ -14,8 +14,9 @@ use core::net::IpAddr;
 
 use folding::{Case, normalise};
 
-/// What stands in the place of a number or address that is withheld or not known: words of telephone systems (RFC 3323, 3GPP
-/// TS 23.003), the name that an Asterisk without a number gives itself, and what programs write into an empty field.
+/// Placeholders for a withheld or unknown number or address: those of telephony standards (RFC
+/// 3323, 3GPP TS 23.003), Asterisk's default caller id, and values that clients write into empty
+/// fields.
 const NOBODY: [&str; 13] = [
     "anonymous",
     "asterisk",
@@ -31,16 +32,18 @@ const NOBODY: [&str; 13] = [
     "withheld",
     "number withheld",
 ];
-/// What may stand before an address: `sip:anna@example.com`.
+/// URI schemes that may precede an address, as in `sip:anna@example.com`.
 const SCHEMES: [&str; 5] = ["mailto", "sip", "sips", "tel", "whatsapp"];
-/// The fewest digits of a number with its country code, and of one without it.
+/// Minimum number of digits in a number with a country code. `NATIONAL_MIN` applies without one.
 const INTERNATIONAL_MIN: usize = 8;
 const NATIONAL_MIN: usize = 7;
-/// The most digits of a number (ITU-T E.164, 6.1).
+/// Maximum number of digits in a number (ITU-T E.164, 6.1).
 const DIGITS_MAX: usize = 15;
 
-/// The form in which numbers, addresses and ids of customers are compared: `anna@example.com` for `Anna <Anna@Example.com>`, and
-/// `+380441234567` for `00380 (44) 123-45-67`. Ids stay as they are.
+/// Returns the form in which customer numbers, addresses and ids are compared.
+///
+/// For example, `Anna <Anna@Example.com>` becomes `anna@example.com`, and `00380 (44) 123-45-67`
+/// becomes `+380441234567`. Ids are unchanged.
 pub fn plain(written: &str) -> Cow<'_, str> {
     let text = written.trim_matches(|c: char| c.is_whitespace() || is_mark(c));
     let in_brackets = text.strip_suffix('>').and_then(|text| text.rsplit_once('<'));
@@ -63,10 +66,11 @@ pub fn plain(written: &str) -> Cow<'_, str> {
     }
 }
 
-/// The [plain] form, normalised so that names which look the same are equal: `анна@приклад.укр` for `Анна@Приклад.укр`. Only
-/// addresses lose their letter case.
+/// Returns the [plain] form, normalised so that names that look the same are equal. For example,
+/// `Анна@Приклад.укр` becomes `анна@приклад.укр`. Only addresses are case-folded.
 ///
-/// Reads always use this form; replicated state does from feature level 5. The result never changes between releases.
+/// Reads always use this form; replicated state does from feature level 5. The result never changes
+/// between releases.
 pub fn canonical(written: &str) -> Cow<'_, str> {
     let name = plain(written);
     if name.is_ascii() {
@@ -75,8 +79,10 @@ pub fn canonical(written: &str) -> Cow<'_, str> {
     Cow::Owned(normalise(&name, if name.contains('@') { Case::Fold } else { Case::Keep }))
 }
 
-/// A telephone number without the signs between its digits, with `+` before its country code. None: it may be something else,
-/// such as an IP address, or an id with parts of any length, which would be somebody else's without the signs.
+/// Strips the separators from a telephone number and puts `+` before its country code.
+///
+/// Returns `None` if `text` may be something else, such as an IP address or an id that would
+/// collide with another without its separators.
 fn number(text: &str) -> Option<Cow<'_, str>> {
     if text.strip_prefix('+').is_some_and(|digits| has(digits, INTERNATIONAL_MIN)) {
         return Some(Cow::Borrowed(text));
@@ -88,36 +94,38 @@ fn number(text: &str) -> Option<Cow<'_, str>> {
     let abroad = digits.strip_prefix('+').or_else(|| digits.strip_prefix("00"));
     match abroad.filter(|rest| !rest.starts_with('0') && has(rest, INTERNATIONAL_MIN)) {
         Some(rest) => Some(Cow::Owned(format!("+{rest}"))),
-        // `01-12345` may be an id, and another one than `011-2345`.
+        // `01-12345` may be an id that differs from `011-2345`.
         None if !text.contains(|c: char| c == '(' || is_space(c)) => None,
         None => has(&digits, NATIONAL_MIN).then_some(Cow::Owned(digits)),
     }
 }
 
-/// Whether a text has nothing but digits, at least so many, and no more than a number.
+/// Returns whether `digits` consists of `least` to `DIGITS_MAX` ASCII digits.
 fn has(digits: &str, least: usize) -> bool {
     (least..=DIGITS_MAX).contains(&digits.len()) && digits.bytes().all(|byte| byte.is_ascii_digit())
 }
 
-/// How telephone numbers are dialled in a place.
+/// The dialling rules of a location.
 #[derive(Clone, Copy, Debug)]
 pub struct Dialling<'a> {
     /// The country code, without `+`.
     pub country: &'a str,
-    /// The area code, for numbers that are dialled without one.
+    /// The area code to assume for numbers without one.
     pub area: &'a str,
-    /// The prefix of a number in another country; empty: there is none.
+    /// The international dialling prefix, or empty if there is none.
     pub international: &'a str,
-    /// The prefix of a number in another area; empty: there is none.
+    /// The national (trunk) prefix, or empty if there is none.
     pub national: &'a str,
-    /// Digits of a number without its area code. 0: there are no such numbers.
+    /// The length of a number without its area code, or 0 if there is no local dialling.
     pub local_digits: usize,
 }
 
 impl Dialling<'_> {
-    /// A number in full, as E.164 has it: `+380441234567` for `044 123-45-67`. None: it is an extension, or no number.
+    /// Expands a number to E.164 form, such as `+380441234567` for `044 123-45-67`. Returns `None`
+    /// for an extension or a non-number.
     ///
-    /// The state goes by this, so another result needs another version of the [rules](crate::rules).
+    /// The replicated state depends on the result, so changing it requires a new [feature
+    /// level](crate::rules).
     pub fn complete(&self, shown: &str) -> Option<String> {
         let Self { country, area, international, national, local_digits } = *self;
         let digits = without_fillers(shown);
@@ -133,7 +141,7 @@ impl Dialling<'_> {
         if local_digits > 0 && digits.len() == local_digits {
             return Some(format!("+{country}{area}{digits}"));
         }
-        // Some lines omit the `+`. Longer ones are ids.
+        // Some trunks omit the `+`. Longer digit strings are ids.
         if digits.starts_with(country) && has(&digits, country.len() + INTERNATIONAL_MIN) {
             return Some(format!("+{digits}"));
         }
@@ -142,13 +150,14 @@ impl Dialling<'_> {
     }
 }
 
-/// What is dialled behind a prefix. No code there begins with 0: such digits are an id.
+/// Returns the digits after a dialling prefix. No country or area code starts with 0, so such
+/// digits are an id.
 fn behind<'a>(prefix: &str, digits: &'a str) -> Option<&'a str> {
     digits.strip_prefix(prefix).filter(|rest| !prefix.is_empty() && !rest.starts_with('0'))
 }
 
-/// Whether a text is a telephone number without its country code, or without the `+` before that. The same number with both is
-/// another customer.
+/// Returns whether `written` is a telephone number that lacks its country code or the `+`. The same
+/// number in full form counts as a different customer.
 pub fn lacks_country(written: &str) -> bool {
     let number = plain(written);
     (NATIONAL_MIN..=DIGITS_MAX).contains(&number.len())
@@ -156,29 +165,30 @@ pub fn lacks_country(written: &str) -> bool {
         && !is_withheld(written)
 }
 
-/// Whether nobody sees it: address books and messengers put marks for the direction of a text around a number that is copied.
+/// Returns whether `c` is invisible. Address books and messengers add bidirectional marks around
+/// copied numbers.
 fn is_mark(c: char) -> bool {
     let is_direction = matches!(c, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}');
     is_direction || matches!(c, '\u{200b}' | '\u{2060}'..='\u{2069}' | '\u{feff}')
 }
 
-/// Whether it is a space of any width, as between the digits of numbers on web pages.
+/// Returns whether `c` is a space of any width, as used between digits on web pages.
 fn is_space(c: char) -> bool {
     c.is_whitespace() && !c.is_control()
 }
 
-/// Whether people write it between the digits of a number.
+/// Returns whether `c` is a separator between the digits of a number.
 fn is_filler(c: char) -> bool {
-    // Hyphens and dashes of all lengths, and the minus.
+    // Hyphens, dashes and the minus sign.
     let is_dash = matches!(c, '-' | '\u{2010}'..='\u{2015}' | '\u{2212}');
     is_dash || matches!(c, '(' | ')' | '.' | '/') || is_space(c) || is_mark(c)
 }
 
-/// A number without the signs between its digits, and without the 0 that cards show behind the country code:
-/// `+380 (0)44`. It is dialled within the country only.
+/// Removes the separators from a number, along with a bracketed national prefix after the country
+/// code, as in `+380 (0)44`.
 pub fn without_fillers(written: &str) -> String {
     let digits = |text: &str| -> String { text.chars().filter(|c| !is_filler(*c)).collect() };
-    // In Italy it belongs to the number.
+    // In Italy, the 0 is part of the number.
     let is_country = |code: &str| {
         let code = code.strip_prefix('+').or_else(|| code.strip_prefix("00"));
         code.is_some_and(|code| (1..=3).contains(&code.len()) && code != "39")
@@ -189,7 +199,8 @@ pub fn without_fillers(written: &str) -> String {
     }
 }
 
-/// Whether a text stands for a number or an address that is withheld or not known. Then it is of many customers.
+/// Returns whether `written` is a placeholder for a withheld or unknown number or address, which
+/// many customers share.
 pub fn is_withheld(written: &str) -> bool {
     // `<sip:anonymous@anonymous.invalid>;tag=1`
     let written = written.rsplit_once(">;").map_or(written, |(address, _)| address);
@@ -202,14 +213,14 @@ pub fn is_withheld(written: &str) -> bool {
     let is_address = |host: &str| host.trim_matches(['[', ']']).parse::<IpAddr>().is_ok();
     let scheme = written.trim_start().split_once(':').map_or("", |(scheme, _)| scheme);
     let is_sip = ["sip", "sips"].iter().any(|sip| scheme.eq_ignore_ascii_case(sip));
-    // No host has such a name (RFC 2606). Telephone systems also name themselves behind the `@`.
+    // `.invalid` is reserved (RFC 2606). A PBX may also put its own host after the `@`.
     server.ends_with(".invalid")
         || (is_sip || is_address(host) || is_address(server)) && is_nobody(user)
 }
 
-/// Whether a word or digits say that a number is withheld.
+/// Returns whether a word or digit string means that a number is withheld.
 fn is_nobody(name: &str) -> bool {
-    // Without the `+`, the keys of short words could be somebody's number, or id.
+    // Without the `+`, the keypad digits of a short word could be a real number or id.
     let is_surely_typed = || ["anonymous", "restricted"].iter().any(|word| is_typed(name, word));
     name.bytes().all(|byte| matches!(byte, b'0' | b'+'))
         || is_surely_typed()
@@ -219,8 +230,10 @@ fn is_nobody(name: &str) -> bool {
         })
 }
 
-/// Whether these are the keys of a telephone for a word. Some providers write so that a number is withheld: `+266696687`. No
-/// country has such numbers.
+/// Returns whether `digits` spell `word` on a telephone keypad.
+///
+/// Some providers mark a withheld number this way, such as `+266696687`. No country has such
+/// numbers.
 fn is_typed(digits: &str, word: &str) -> bool {
     let key = |letter: u8| match letter {
         b'a'..=b'c' => b'2',

@@ -1,6 +1,8 @@
-//! Lines on which customers are without a contact that waits or talks: in a menu, in a survey, or with somebody outside.
+//! Calls in which a customer has no waiting or connected contact: in an IVR menu, in a survey or
+//! with an external party.
 //!
-//! Each is a lease, which its front end renews. So a front end that is lost keeps nobody from being called for long.
+//! Each is a lease that its ingress renews, so a lost ingress does not block calls to the customer
+//! for long.
 
 use alloc::collections::BTreeMap;
 
@@ -8,21 +10,21 @@ use crate::digest::Digest;
 use crate::ids::ContactId;
 use crate::time::AttendedTime;
 
-/// One line.
+/// The lease of one open call.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct OpenLine {
-    /// The hash of the customer's number, as [`Calls`](crate::lines::Calls) has it.
+    /// The hash of the customer's number, as indexed by [`Calls`](crate::lines::Calls).
     pub(crate) customer: u64,
-    /// The contact that the line had.
+    /// The contact that the call belonged to.
     pub(crate) contact: ContactId,
     /// The end of the lease.
     pub(crate) until: AttendedTime,
 }
 
-/// All of them.
+/// All open call leases.
 #[derive(Clone, Default)]
 pub(crate) struct OpenLines {
-    /// By customer, and by contact.
+    /// Lease expiry times by customer and contact.
     lines: BTreeMap<u64, BTreeMap<ContactId, AttendedTime>>,
     count: usize,
     /// No lease ends before this time.
@@ -44,7 +46,7 @@ impl OpenLines {
         }
     }
 
-    /// The contacts of a customer's lines, by id.
+    /// Iterates over the contact ids of a customer's open calls, in order.
     pub(crate) fn of(&self, customer: u64) -> impl Iterator<Item = &ContactId> {
         self.lines.get(&customer).into_iter().flat_map(BTreeMap::keys)
     }
@@ -53,7 +55,7 @@ impl OpenLines {
         self.count
     }
 
-    /// By customer, and by contact.
+    /// Iterates over all leases, sorted by customer and contact.
     pub(crate) fn iter(&self) -> impl Iterator<Item = OpenLine> {
         self.lines.iter().flat_map(|(customer, lines)| {
             lines.iter().map(|(contact, until)| OpenLine {
@@ -64,7 +66,7 @@ impl OpenLines {
         })
     }
 
-    /// Forgets the lines whose leases have ended.
+    /// Removes expired leases.
     pub(crate) fn expire(&mut self, now: AttendedTime) {
         if now >= self.soonest {
             let all = core::mem::take(self);
@@ -73,7 +75,8 @@ impl OpenLines {
         }
     }
 
-    /// Nothing without any: a state that has none has the hash it always had.
+    /// Returns the contribution to the state hash, which is 0 without leases, for hash
+    /// compatibility.
     pub(crate) fn hash(&self, out: &mut Digest) -> u128 {
         let hash = |OpenLine { customer, contact, until }| {
             out.start(30);

@@ -1,7 +1,7 @@
-//! Passwords of people, and the invitations by which they choose them.
+//! User passwords and the invitations to choose them.
 //!
-//! An administrator invites a person, who chooses a password where they sign in. The state has hashes alone: nobody comes in
-//! by what it says.
+//! An administrator invites a user, who then chooses a password at sign-in. The state holds only
+//! hashes, so its contents grant no access.
 
 use core::fmt;
 
@@ -15,13 +15,14 @@ use crate::ssh_key::PublicKey;
 use crate::table::Entity;
 use crate::time::LogTime;
 
-/// The Argon2id hash of a password as a PHC string: `$argon2id$v=19$m=…`. Nodes make it, and hold passwords against it.
-/// `Debug` does not print it.
+/// The Argon2id hash of a password as a PHC string (`$argon2id$v=19$m=…`).
+///
+/// Nodes compute it and verify passwords against it. `Debug` does not print it.
 #[derive(Clone, PartialEq, Eq)]
 pub struct PasswordHash(EcoString);
 
 impl PasswordHash {
-    /// Parses a hash; one of another kind is [`Rejection::Malformed`].
+    /// Parses a hash. Returns [`Rejection::Malformed`] unless it is an Argon2id PHC string.
     pub fn new(text: &str) -> Result<Self, Rejection> {
         let is_hash = text.starts_with("$argon2id$")
             && text.len() <= limits::PASSWORD_HASH_BYTES_MAX
@@ -32,7 +33,7 @@ impl PasswordHash {
         }
     }
 
-    /// The text.
+    /// Returns the PHC string.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -44,14 +45,14 @@ impl fmt::Debug for PasswordHash {
     }
 }
 
-/// The password of a person.
+/// A user's password.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Password {
-    /// The person.
+    /// The user.
     pub principal: PrincipalId,
-    /// Its hash.
+    /// The password hash.
     pub hash: PasswordHash,
-    /// Time at which it was chosen.
+    /// Time at which the password was set.
     pub chosen: LogTime,
 }
 
@@ -69,16 +70,17 @@ impl Entity for Password {
     }
 }
 
-/// An invitation to choose a password, good once.
+/// A single-use invitation to choose a password.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Invitation {
-    /// The hash of its secret: [`PublicKey::of_invitation`].
+    /// The hash of its secret. See [`PublicKey::of_invitation`].
     pub key: PublicKey,
-    /// The person.
+    /// The invited user.
     pub principal: PrincipalId,
-    /// From when on it is not good any more.
+    /// The expiry time.
     pub expires: LogTime,
-    /// Whether the person has chosen their password by it. Whoever does not hear that can ask again.
+    /// Whether the invitation was redeemed. It is kept so that a client that missed the reply can
+    /// retry.
     pub used: bool,
 }
 
@@ -104,7 +106,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_hash_is_one_of_argon2id_and_is_never_printed() {
+    fn hash_must_be_argon2id_and_is_never_printed() {
         let text = "$argon2id$v=19$m=19456,t=2,p=1$AAAA$BBBB";
         let hash = PasswordHash::new(text).unwrap();
         assert_eq!(hash.as_str(), text);

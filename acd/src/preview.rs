@@ -1,14 +1,14 @@
-//! Previews: what commands would do, found out by carrying them out on a copy of the centre. So nobody needs other
-//! rules to foretell than those by which it happens.
+//! Previews: dry runs of commands on a copy of the centre, so that predictions use the real rules.
 //!
 //! ```text
-//! Centre::clone (the original goes on) → Centre::preview → answers, events, the centre before and after
+//! Centre::clone (the original keeps running) → Centre::preview → replies, events, state before and after
 //! ```
 //!
-//! Several commands are carried out one after the other on the same copy: the steps of one plan, such as a move of many
-//! agents or a file of settings.
+//! Several commands are applied in sequence to the same copy, as the steps of one plan such as a
+//! bulk agent move or a configuration file.
 //!
-//! Cost: that of the clone, 5 ms for 100,000 contacts (`benches/snapshots.rs`), and that of the commands.
+//! A preview costs one clone, 5 ms for 100,000 contacts (`benches/snapshots.rs`), plus the
+//! commands.
 
 mod newcomers;
 
@@ -30,68 +30,71 @@ use crate::reply::Reply;
 use crate::table::Slot;
 use crate::time::{LogTime, Millis};
 
-/// What commands would do.
+/// The predicted effect of a sequence of commands.
 pub struct Preview {
-    /// The answer to each command, in their order. One that is refused changes nothing, and the next one is carried out.
+    /// The result of each command, in order. A rejected command changes nothing and does not stop
+    /// the next.
     pub answers: Vec<Result<Reply, Rejection>>,
-    /// What would happen because of them, in order.
+    /// The events that the commands would cause, in order.
     pub events: Vec<Event>,
-    /// The centre before them.
+    /// A snapshot from before the commands.
     pub before: Board,
-    /// The centre afterwards.
+    /// The centre after the commands.
     pub centre: Centre,
     doors_before: Doors,
 }
 
-/// What would become of a customer.
+/// The predicted outcome for a contact.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Fate {
-    /// The queue that the contact would be in, or have been in last.
+    /// The queue that the contact would be in, or last have been in.
     pub queue: QueueId,
     /// Whether the customer would be called back.
     pub is_callback: bool,
-    /// Its state.
+    /// The contact's predicted state.
     pub state: FateState,
 }
 
-/// The state in which a contact would be.
+/// The predicted state of a contact.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum FateState {
-    /// Live, in the [stage](crate::contact::Stage::word) of this word.
+    /// Live, in the [stage](crate::contact::Stage::word) with this name.
     Live(&'static str),
     /// Closed.
     Over(Outcome),
 }
 
-/// What would become of an agent.
+/// The predicted outcome for an agent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AgentFate {
     /// The agent.
     pub agent: AgentId,
-    /// The [word](crate::agent::Presence::word) for the presence.
+    /// The [name](crate::agent::Presence::word) of the agent's presence.
     pub presence: &'static str,
-    /// Whether the agent would not be ready any more once free.
+    /// Whether the agent would become not ready once free.
     pub once_free: bool,
-    /// Conversations that would go on without the agent.
+    /// Number of conversations that would continue without the agent.
     pub left: u32,
 }
 
-/// The agents who serve a queue, before and after commands.
+/// A queue's agents before and after the commands.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Staffing {
     /// The queue.
     pub queue: QueueId,
-    /// Before them.
+    /// Agent counts before the commands.
     pub before: AgentTally,
-    /// After them.
+    /// Agent counts after the commands.
     pub after: AgentTally,
 }
 
 impl Centre {
-    /// What these commands would do now, one after the other: each finds what those before it have left. What is due by
-    /// now happens before them, and is not told: it happens without them, too.
+    /// Applies `submissions` in sequence at `now` and returns their effect.
     ///
-    /// Takes the centre itself, so clone it first.
+    /// Deadlines that are already due fire first. Their events are not reported, since they would
+    /// happen anyway.
+    ///
+    /// Consumes the centre, so clone it first.
     pub fn preview(
         mut self,
         now: LogTime,
@@ -115,8 +118,8 @@ impl Centre {
 }
 
 impl Preview {
-    /// The same once so much time has passed, in which nobody does anything. What becomes due is told, too. Where clients
-    /// own log time, none passes by itself.
+    /// Advances the preview by `span` without further commands, adding the events of the deadlines
+    /// that fire. Does nothing if clients control log time.
     #[must_use]
     pub fn after(mut self, span: Millis) -> Self {
         let centre = &mut self.centre;
@@ -125,7 +128,7 @@ impl Preview {
         }
         let until = centre.now().plus(span);
         loop {
-            // One deadline after the other, as the leader lets time pass.
+            // Fire one deadline at a time, as the leader would.
             let due = centre.next_deadline().filter(|due| *due <= until);
             centre.begin(centre.entry.index + 1, due.unwrap_or(until));
             centre.end(&mut self.events);
@@ -135,12 +138,12 @@ impl Preview {
         }
     }
 
-    /// Queues that more or fewer agents would serve, by id.
+    /// Returns the queues whose number of agents would change, sorted by id.
     pub fn staffing(&self) -> Vec<Staffing> {
         let of_agent =
             |event: &Event| matches!(event, Event::Config { kind: ObjectKind::Agent, .. });
         if !self.events.iter().any(of_agent) {
-            return Vec::new(); // So nobody has to be counted.
+            return Vec::new(); // No roster change, so skip the counting.
         }
         let (before, then) = (self.before.staff(), self.centre.board());
         let queues = then.staff().into_iter().map(|(queue, after)| {
@@ -150,7 +153,7 @@ impl Preview {
         queues.filter(|queue| queue.before.total() != queue.after.total()).collect()
     }
 
-    /// The agents of whom the events tell, by id.
+    /// Returns the outcome for each agent in the events, sorted by id.
     pub fn agents(&self) -> Vec<AgentFate> {
         let told = self.events.iter().filter_map(|event| match event {
             Event::Agent { agent, .. } => Some(agent),
@@ -173,8 +176,8 @@ impl Preview {
         fates.collect()
     }
 
-    /// The customers of whom the events tell, by what would become of them. That a queue closes tells of all who are in it
-    /// then.
+    /// Groups the contacts in the events by predicted outcome. A queue closure includes all
+    /// customers in that queue.
     pub fn fates(&self) -> BTreeMap<Fate, Vec<&ContactId>> {
         let mut contacts: BTreeMap<&ContactId, Fate> = BTreeMap::new();
         for event in &self.events {
@@ -195,7 +198,8 @@ impl Preview {
         fates
     }
 
-    /// None: the event adds something to a contact that is closed, or closes a question to a colleague.
+    /// Returns a contact's outcome, or `None` if the event amends a closed contact or closes a
+    /// consultation.
     fn fate(&self, contact: &ContactId, what: &ContactEvent) -> Option<Fate> {
         if let ContactEvent::Closed(record) = what {
             return record.consult_of.is_none().then(|| Fate {

@@ -1,5 +1,6 @@
-//! Admission to a queue: what happens to a contact when the queue is closed or full. The limit on the length of a queue
-//! applies to new arrivals only, not to contacts that have waited elsewhere.
+//! Queue admission: handling of contacts when a queue is closed or full.
+//!
+//! The queue length limit applies only to new arrivals, not to contacts that have waited elsewhere.
 
 use super::waiting::can_become_callback;
 use crate::centre::Centre;
@@ -14,7 +15,7 @@ use crate::rejection::Rejection;
 use crate::table::Slot;
 use crate::time::Millis;
 
-/// The place that a contact gets: the queue, another one, that of a callback, or none.
+/// The outcome of admission: this queue, an overflow queue, a callback or rejection.
 #[derive(Clone, Copy)]
 pub(crate) enum Admission {
     Here,
@@ -24,13 +25,13 @@ pub(crate) enum Admission {
 }
 
 impl Centre {
-    /// Whether a contact may wait in this queue, and if not, what becomes of it. One hop: a
-    /// queue that would send it on again turns it away.
+    /// Decides whether a contact may wait in `queue`, and how it overflows otherwise. Overflow is
+    /// limited to one hop: a contact that would overflow again is rejected.
     pub(crate) fn admit(&self, queue: Slot<Queue>, channel: Channel) -> Admission {
         let Some(why) = self.obstacle(queue) else {
             return Admission::Here;
         };
-        // Customers are called back when it opens.
+        // Callbacks wait until the queue opens.
         if self.goes_by(3) && why == TurnedAway::Closed && channel == Channel::Callback {
             return Admission::Here;
         }
@@ -40,7 +41,7 @@ impl Centre {
             TurnedAway::Full => (&config.overflow, OverflowCause::Full),
         };
         match overflow {
-            // A callback is what the others become.
+            // Callbacks are the overflow target, so only the hard limit applies to them.
             Overflow::Callback if self.is_at_ceiling(queue) => Admission::Nowhere(why),
             Overflow::Callback if channel == Channel::Callback => Admission::Here,
             Overflow::Callback if can_become_callback(config, channel) => {
@@ -57,7 +58,7 @@ impl Centre {
         }
     }
 
-    /// The same for a contact that has waited in another queue.
+    /// Like `admit`, for a contact that has already waited in queue `from`.
     pub(crate) fn admit_from(
         &self,
         from: Slot<Queue>,
@@ -69,7 +70,7 @@ impl Centre {
             return Admission::Here;
         }
         match self.admit(to, channel) {
-            // Back to where it has waited for too long, for ever.
+            // Returning to the queue in which the contact timed out would loop forever.
             Admission::Elsewhere(other, _) if other == from => {
                 Admission::Nowhere(TurnedAway::Closed)
             }
@@ -77,7 +78,7 @@ impl Centre {
         }
     }
 
-    /// Moves a contact that is not in its place through a door, which lets it in.
+    /// Moves a contact that is not currently enqueued to the queue selected by `admission`.
     pub(crate) fn go_through(
         &mut self,
         slot: Slot<Contact>,
@@ -95,7 +96,7 @@ impl Centre {
         }
     }
 
-    /// Takes an unanswered contact from wherever it is through a door, which lets it in.
+    /// Moves an unanswered contact in any stage to the queue selected by `admission`.
     pub(crate) fn bring(
         &mut self,
         slot: Slot<Contact>,
@@ -120,8 +121,8 @@ impl Centre {
         }
     }
 
-    /// Lets a customer who comes into a closed queue for the sake of one agent wait for that agent, but not for
-    /// ever if the agent does not take them: nobody else may be there. What is written can wait for the morning.
+    /// Bounds the wait of a contact that enters a closed queue for a specific agent, since no other
+    /// agent may be on duty. Channels that need no ingress can wait until the queue opens.
     pub(crate) fn limit_wait(&mut self, slot: Slot<Contact>) {
         let contact = self.contacts.get(slot);
         let queue = contact.queue;
@@ -138,12 +139,13 @@ impl Centre {
         contact.wait_deadline = contact.wait_deadline.min(deadline);
     }
 
-    /// The refusal of somebody who would bring a contact to a closed queue that turns it away.
+    /// Returns the rejection for moving a contact to a closed queue that does not admit it.
     pub(crate) fn is_closed(&self, queue: Slot<Queue>) -> Rejection {
         Rejection::QueueClosed { queue: self.queues.get(queue).id().as_str().into() }
     }
 
-    /// Whether a queue is as long as any may get, whatever its own maximum says.
+    /// Returns whether `queue` has reached the hard length limit, regardless of its configured
+    /// maximum.
     fn is_at_ceiling(&self, queue: Slot<Queue>) -> bool {
         self.queues.get(queue).length >= limits::QUEUE_LENGTH_MAX
     }

@@ -1,4 +1,4 @@
-//! The states of agents, one after the other, for the records.
+//! Tracks agent state periods for the records.
 
 use alloc::boxed::Box;
 use alloc::sync::Arc;
@@ -11,7 +11,7 @@ use crate::table::Slot;
 use crate::time::LogTime;
 
 impl AgentState {
-    /// The state that a presence is; none: not logged in.
+    /// Converts a presence to a state. Returns `None` if the agent is offline.
     fn of(presence: &Presence) -> Option<Self> {
         match presence {
             Presence::Offline => None,
@@ -23,7 +23,7 @@ impl AgentState {
 }
 
 impl Centre {
-    /// Something was told of an agent, who may be in another state now: the one before is over.
+    /// Ends the current state period if the agent's state or site changed with the event `told`.
     pub(crate) fn note_state(&mut self, slot: Slot<Agent>, told: &AgentEvent) {
         if !self.goes_by(3) {
             return;
@@ -37,7 +37,7 @@ impl Centre {
             && Some(&now.state) == state.as_ref()
             && Some(&now.site) == site
         {
-            // It goes on, and may be wanted otherwise.
+            // The period continues, but the pending request may have changed.
             let asked_by = match told {
                 AgentEvent::NotReadyWhenFree { .. } => setter,
                 AgentEvent::Ready => None,
@@ -55,11 +55,11 @@ impl Centre {
         let agent = self.agents.get_mut(slot);
         let before = agent.stretch.take();
         let (set_by, asked_by) = match (before.as_deref(), &next) {
-            // The same, at another site.
+            // Same state at another site.
             (Some(now), Some((state, _))) if now.state == *state => {
                 (now.set_by.clone(), now.asked_by.clone())
             }
-            // Whoever comes back goes on as before.
+            // Keep the principal for when the agent reconnects.
             (Some(now), Some((AgentState::Unreachable, _))) => {
                 (None, now.asked_by.clone().or_else(|| now.set_by.clone()))
             }
@@ -86,7 +86,8 @@ impl Centre {
     }
 }
 
-/// Since when the state before goes on in another one, and which state that interrupts; none: it is over.
+/// Returns the start time and interrupted state to carry over from `before` into `state`, or `None`
+/// if the previous state has ended.
 fn goes_on(before: &Stretch, state: &AgentState) -> Option<(LogTime, Option<AgentState>)> {
     let interrupted = match state {
         _ if before.state == *state => before.interrupted.clone(),
@@ -97,7 +98,7 @@ fn goes_on(before: &Stretch, state: &AgentState) -> Option<(LogTime, Option<Agen
     Some((before.since, interrupted))
 }
 
-/// Whether it is a state that supervisors ask for.
+/// Returns whether `state` is one that supervisors request.
 fn is_asked(state: &AgentState) -> bool {
     matches!(state, AgentState::NotReady(NotReadyReason::Supervisor(_)))
 }

@@ -86,7 +86,7 @@ impl Centre {
         }
     }
 
-    /// The agent, if this session is the present one and connected.
+    /// Looks up the agent, checking that `epoch` is its current, connected session.
     pub(crate) fn live_session_of(
         &self,
         agent: &AgentId,
@@ -161,7 +161,7 @@ impl Centre {
         Ok(Reply::LoggedIn { epoch, work: self.work_of(slot) })
     }
 
-    /// An agent's offers and contacts, in the order they came.
+    /// Returns an agent's offers and contacts in arrival order.
     pub(crate) fn work_of(&self, slot: Slot<Agent>) -> Vec<WorkItem> {
         let agent = self.agents.get(slot);
         let passed_on = agent.passed_on.iter().map(|passed_on| WorkItem {
@@ -183,7 +183,7 @@ impl Centre {
             Some(WorkItem { contact: contact.id.clone(), token, state })
         });
         let mut work: Vec<WorkItem> = work.chain(passed_on).collect();
-        // Tokens are drawn one after the other.
+        // Tokens increase monotonically.
         work.sort_by_key(|item| item.token);
         work
     }
@@ -199,7 +199,7 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Ends the session for good.
+    /// Ends the session permanently.
     pub(crate) fn go_offline(&mut self, slot: Slot<Agent>, event: AgentEvent) {
         self.account(slot);
         let agent = self.agents.get_mut(slot);
@@ -235,7 +235,7 @@ impl Centre {
         }
     }
 
-    /// Not ready: at once if the agent has nothing, otherwise when free.
+    /// Sets the agent not ready, immediately if idle and otherwise once free.
     pub(crate) fn ask_not_ready(&mut self, slot: Slot<Agent>, reason: NotReadyReason) {
         if !self.agents.get(slot).is_busy() {
             self.set_not_ready(slot, reason);
@@ -251,7 +251,7 @@ impl Centre {
         let agent = self.agents.get_mut(slot);
         agent.pending = None;
         match &mut agent.presence {
-            // Whoever is gone is told when back.
+            // A disconnected agent is notified on reconnecting.
             Presence::Offline => return,
             Presence::Unreachable { before, .. } => {
                 *before = Some(reason);
@@ -274,8 +274,8 @@ impl Centre {
         self.touch(slot);
     }
 
-    /// The session's connection, node or site is lost. Offers go back at once; conversations go
-    /// on, for the talk path may be up.
+    /// Handles the loss of a session's connection, node or site. Offers are requeued immediately;
+    /// conversations continue because the talk path may still be up.
     pub(crate) fn lose_session(&mut self, slot: Slot<Agent>) {
         self.account(slot);
         let deadline = self.attended_in(self.settings.unreachable_for);
@@ -291,17 +291,18 @@ impl Centre {
         self.lose_work(slot, self.has_phone_left(slot));
     }
 
-    /// Takes the work of an agent who is gone: offers go back, conversations become orphans. A call that was accepted stays
-    /// with a phone that is left.
+    /// Requeues a departed agent's offers and orphans its conversations. An accepted call is kept
+    /// if `has_phone` is set.
     pub(super) fn lose_work(&mut self, slot: Slot<Agent>, has_phone: bool) {
         for contact in self.agents.get(slot).work.clone() {
-            // A contact that closes takes its consultations along.
+            // Closing a contact also closes its consultations.
             let Some(found) = self.contacts.try_get(contact) else { continue };
             match found.stage {
                 Stage::Accepted { with, .. } if found.is_outgoing() => {
                     self.end_call(contact, with, None);
                 }
-                // Its front end says until the deadline what came of it: perhaps they talk already.
+                // The call may already be connected. The ingress reports the outcome before the
+                // deadline.
                 Stage::Accepted { .. } if has_phone => {}
                 Stage::Offered { with, .. } | Stage::Accepted { with, .. } => {
                     self.end_offer(contact, with, OfferEnd::AgentLost);
@@ -313,7 +314,8 @@ impl Centre {
         }
     }
 
-    /// A city is lost. Agents who had lost their sessions there before have no phone left now, either.
+    /// Handles the loss of the phones at a lost site, for agents whose sessions there were already
+    /// lost.
     pub(crate) fn lose_phones(&mut self, site: Slot<Site>) {
         if !self.goes_by(3) {
             return;
@@ -329,8 +331,8 @@ impl Centre {
         }
     }
 
-    /// Whether an agent who loses the session loses it alone. The phone is still there, and front ends ring it for calls that
-    /// the agent has accepted.
+    /// Returns whether the agent's phone outlives the session, so that ingresses can still ring it
+    /// for accepted calls.
     fn has_phone_left(&self, slot: Slot<Agent>) -> bool {
         let agent = self.agents.get(slot);
         let is_city_lost = agent

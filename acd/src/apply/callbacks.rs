@@ -1,5 +1,6 @@
-//! Customers who are called back: while their queue is open, and again if they cannot be reached. Whoever was
-//! reached is a caller like any other for as long as they are on the line.
+//! Callbacks, which are placed during opening hours and retried if the customer is not reached.
+//!
+//! Once reached, the customer is treated like any other caller for the rest of the call.
 
 use alloc::vec::Vec;
 
@@ -29,14 +30,14 @@ impl Centre {
         Some(&calendar.config)
     }
 
-    /// The first time from this one on at which a queue is open, as far as is known.
+    /// Returns the earliest known time at or after `from` at which `queue` is open.
     pub(super) fn opens(&self, queue: Slot<Queue>, from: LogTime) -> LogTime {
         let queue = self.queues.get(queue);
         let from = queue.closure.map_or(from, |closure| closure.until.max(from));
         self.hours_of(queue).map_or(from, |hours| hours.opens(from))
     }
 
-    /// The time at which a waiting contact is not to be called back any more today.
+    /// Returns the time after which a waiting callback is no longer placed today.
     pub(crate) fn last_call(&self, contact: &Contact) -> Option<LogTime> {
         if !self.goes_by(3) || contact.waits_as() != Channel::Callback {
             return None;
@@ -44,8 +45,8 @@ impl Centre {
         self.hours_of(self.queues.get(contact.queue))?.closes(self.clocks.now)
     }
 
-    /// Whether a contact that is to wait is to be called back, and its queue is closed: then it waits for
-    /// that to open, and keeps its place. An island leaves the call to the cluster.
+    /// Schedules a callback for when its closed queue opens, keeping its queue position, and
+    /// returns whether it did so. An island always defers callbacks to the cluster.
     pub(crate) fn is_held(&mut self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get(slot);
         if !self.goes_by(3) || contact.waits_as() != Channel::Callback {
@@ -63,11 +64,11 @@ impl Centre {
         true
     }
 
-    /// Applies version 3 of the rules to the callbacks from before it: a hang-up does not cancel them, and nobody is
-    /// called while their queue is closed.
+    /// Migrates existing callbacks to feature level 3, at which a hang-up does not cancel them and
+    /// none is placed while its queue is closed.
     ///
-    /// The state does not say which of them began with a call. So a front end has to withdraw each by a command:
-    /// one call too many is better than a forgotten customer.
+    /// The state does not record which of them began as a call, so the ingress must withdraw each
+    /// explicitly. An extra call is better than a forgotten customer.
     pub(crate) fn begin_callbacks(&mut self) {
         let all: Vec<_> = self.contacts.slots().collect();
         for slot in all {
@@ -86,7 +87,7 @@ impl Centre {
         for slot in self.stranded_callbacks(|_| true) {
             let Some(contact) = self.contacts.try_get(slot) else { continue };
             if self.is_gone(&contact.ingress) {
-                // It has as long as it takes now.
+                // Restart the stranding deadline under the new rules.
                 self.strand(slot);
             } else {
                 self.resume_callback(slot);
@@ -94,7 +95,7 @@ impl Centre {
         }
     }
 
-    /// A queue has other hours now.
+    /// Re-evaluates a queue's callbacks after its opening hours change.
     pub(crate) fn review_callbacks(&mut self, queue: Slot<Queue>) {
         if !self.goes_by(3) {
             return;
@@ -109,14 +110,14 @@ impl Centre {
         }
     }
 
-    /// A callback that waits for its queue to open may wait for another time now.
+    /// Recomputes the time at which a callback held for a closed queue becomes due.
     pub(crate) fn review_held(&mut self, slot: Slot<Contact>) {
         let contact = self.contacts.get(slot);
         let Stage::Scheduled { until: before } = contact.stage else { return };
         if !contact.callback().held {
             return;
         }
-        // Nothing that is noted here is due in this entry.
+        // A timer set here must not be due in the current entry.
         let now = self.clocks.now;
         let until = self.opens(contact.queue, now).max(now.plus(Millis(1)));
         if until != before {
@@ -124,7 +125,7 @@ impl Centre {
         }
     }
 
-    /// Changes the time at which a customer is to be called.
+    /// Changes the time at which a callback is due.
     pub(super) fn reschedule(&mut self, slot: Slot<Contact>, until: LogTime) {
         let contact = self.contacts.get_mut(slot);
         contact.stage = Stage::Scheduled { until };
@@ -134,7 +135,7 @@ impl Centre {
 
     // -- Customers ------------------------------------------------------------------------------------
 
-    /// Whether the customer is to be called back, and nobody has reached them.
+    /// Returns whether the contact is a callback whose customer has not been reached yet.
     pub(crate) fn is_called_back(&self, slot: Slot<Contact>) -> bool {
         self.goes_by(3) && self.contacts.get(slot).waits_as() == Channel::Callback
     }
@@ -153,8 +154,9 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Callbacks wait for nobody's claim: no call is left that a front end could still have. They go on as soon
-    /// as it is there to make one. A connector also makes those that others have left.
+    /// Resumes stranded callbacks when `ingress` connects. Callbacks need no claim because no call
+    /// exists for an ingress to hold. A connector also takes over callbacks released by other
+    /// connectors.
     pub(crate) fn resume_callbacks(&mut self, ingress: &PrincipalId) {
         if !self.goes_by(3) {
             return;
@@ -167,7 +169,7 @@ impl Centre {
             contact.ingress == *ingress || site.is_some() && self.is_left(contact)
         };
         for slot in self.stranded_callbacks(takes) {
-            // One that has waited for too long takes its consultations along.
+            // A callback that expired may have closed its consultations too.
             let Some(contact) = self.contacts.try_get(slot) else { continue };
             if contact.ingress != *ingress
                 && let Some(site) = &site
@@ -178,8 +180,11 @@ impl Centre {
         }
     }
 
-    /// A connector is back that was calling customers when it was lost. It says at once which of them it has on the
-    /// line. Nobody talks with the others, and the pause was not for them.
+    /// Brings forward the retries of callbacks that a returning connector was placing when it was
+    /// lost.
+    ///
+    /// The connector reports its live calls immediately. The remaining customers are not in a call,
+    /// so the retry pause does not apply to them.
     fn call_again_soon(&mut self, connector: &PrincipalId) {
         let soon = self.clocks.now.plus(limits::NO_LINE_FOR);
         let waits = |slot: &Slot<Contact>| {
@@ -200,21 +205,23 @@ impl Centre {
         self.return_to_queue(slot);
     }
 
-    // -- Without their connector ----------------------------------------------------------------------
+    // -- Connector failover -----------------------------------------------------------------------
 
-    /// Whether another connector could make the call to a customer.
+    /// Returns whether another connector could place this callback.
     pub(crate) fn may_be_handed_over(&self, slot: Slot<Contact>) -> bool {
         self.is_called_back(slot) && self.is_replaceable(&self.contacts.get(slot).ingress)
     }
 
-    /// Whether another connector can take the place of a front end: if it is a connector, or has lost the roles without which
-    /// it cannot come back. Whether that one was a connector is not known any more.
+    /// Returns whether another connector can replace `ingress`. This holds for connectors, and for
+    /// principals that have lost the roles needed to reconnect, whose former kind is unknown.
     fn is_replaceable(&self, ingress: &PrincipalId) -> bool {
         self.site_of_connector(ingress).is_some() || !self.holds_any(ingress, FOR_CUSTOMERS)
     }
 
-    /// Until when a callback waits for its front end alone. Another connector does not take its place while it may have the
-    /// customer on the line: two never call the same customer at a time.
+    /// Returns the time until which a callback is reserved for its own ingress.
+    ///
+    /// No other connector takes over while that ingress may have the customer on a call, so a
+    /// customer is never called by two connectors at once.
     pub(crate) fn left_at(&self, contact: &Contact) -> AttendedTime {
         if !self.is_replaceable(&contact.ingress) {
             return contact.wait_deadline;
@@ -223,8 +230,8 @@ impl Centre {
         soonest.max(contact.callback().called_until).min(contact.wait_deadline)
     }
 
-    /// An agent takes a callback. From now on its front end may call the customer, whom it has to connect by then, and
-    /// they may talk for a while.
+    /// Records, when an agent accepts a callback, how long its ingress may have the customer on a
+    /// call: until `connected_by` plus the maximum talk time.
     pub(crate) fn may_be_called(&mut self, slot: Slot<Contact>, connected_by: AttendedTime) {
         if self.is_called_back(slot) {
             let queue = self.contacts.get(slot).queue;
@@ -233,7 +240,7 @@ impl Centre {
         }
     }
 
-    /// The front end has said that nothing came of the latest call.
+    /// Records that the ingress reported the latest call attempt as failed.
     pub(crate) fn is_called_no_more(&mut self, slot: Slot<Contact>) {
         if self.contacts.get(slot).callback().called_until != AttendedTime::default() {
             self.contacts.get_mut(slot).callback_mut().called_until = AttendedTime::default();
@@ -241,7 +248,8 @@ impl Centre {
         }
     }
 
-    /// Whether a stranded callback is any connector's that comes: nothing but the end of its waiting is noted then.
+    /// Returns whether any connector may take over a stranded callback. Its only remaining deadline
+    /// is then the end of its wait.
     fn is_left(&self, contact: &Contact) -> bool {
         let is_last = |deadline| deadline >= contact.wait_deadline;
         matches!(contact.stage, Stage::Stranded { deadline } if is_last(deadline))
@@ -249,12 +257,14 @@ impl Centre {
             && self.is_replaceable(&contact.ingress)
     }
 
-    /// Whether what is due of a stranded contact is not the end of its waiting.
+    /// Returns whether a stranded callback's deadline means a failover rather than the end of its
+    /// wait.
     pub(crate) fn may_be_left(&self, slot: Slot<Contact>) -> bool {
         self.is_called_back(slot) && self.clocks.attended() < self.contacts.get(slot).wait_deadline
     }
 
-    /// The connector of a callback stays away: another one makes the call, now or when it comes.
+    /// Releases a callback whose connector has not returned. Another connector takes it over now or
+    /// on connecting.
     pub(crate) fn leave_callback(&mut self, slot: Slot<Contact>) {
         if self.pass_to_next(slot) {
             return self.resume_callback(slot);
@@ -263,8 +273,8 @@ impl Centre {
         contact.stage = Stage::Stranded { deadline: contact.wait_deadline };
     }
 
-    /// Whether whoever claims this contact is a connector, and not its own. That it may speak for others does not make it
-    /// carry their calls.
+    /// Returns whether `principal` is a connector other than the contact's own. Permission to act
+    /// for other ingresses does not mean that it carries their calls.
     pub(crate) fn is_of_another_connector(
         &self,
         slot: Slot<Contact>,
@@ -275,7 +285,7 @@ impl Centre {
             && self.site_of_connector(principal).is_some()
     }
 
-    /// The same, of a customer who is called back.
+    /// Like `is_of_another_connector`, for callbacks only.
     pub(crate) fn is_called_by_another(
         &self,
         slot: Slot<Contact>,
@@ -285,8 +295,11 @@ impl Centre {
             && self.is_of_another_connector(slot, principal)
     }
 
-    /// Whether a connector says what came of a call that another one may be making. It knows no more than that the line to a
-    /// phone in its city has ended, so this counts only without the other one.
+    /// Returns whether a connector is reporting on a call that another, live connector may be
+    /// placing.
+    ///
+    /// The reporter knows only that the leg to a phone at its site ended, so its report counts only
+    /// if the other connector is gone.
     pub(crate) fn is_known_better(
         &self,
         slot: Slot<Contact>,
@@ -304,8 +317,8 @@ impl Centre {
             && !self.is_gone(&contact.ingress)
     }
 
-    /// An operator has said that the city of these lost connectors is gone. So nobody talks any more with the customers whom
-    /// they were calling.
+    /// Ends the callback attempts of lost `connectors` after an operator has confirmed that their
+    /// site is down.
     pub(crate) fn give_up_calls(&mut self, connectors: &[PrincipalId]) {
         let may_talk = |slot: &Slot<Contact>| {
             let contact = self.contacts.get(*slot);
@@ -316,7 +329,8 @@ impl Centre {
         contacts.sort_unstable_by_key(|slot| self.contacts.get(*slot).place());
         for slot in contacts {
             let contact = self.contacts.get(slot);
-            // A pause may also be for the customer, who has rejected the call, or until the queue opens.
+            // The pause may instead be due to a customer who rejected the call, or to a closed
+            // queue.
             let is_paused = matches!(contact.stage, Stage::Scheduled { .. })
                 && (contact.callback().hung_up || awaits_report(contact).is_none());
             self.is_called_no_more(slot);
@@ -326,11 +340,11 @@ impl Centre {
         }
     }
 
-    /// The connector that was calling a customer does so no more: another one calls, if there is one.
+    /// Ends the current attempt and reschedules the callback on another connector, if there is one.
     fn call_from_elsewhere(&mut self, slot: Slot<Contact>) {
         let stage = self.contacts.get(slot).stage;
         match stage {
-            // If customer and agent talk all the same, the connector says so when it is back.
+            // If the call is in fact connected, the connector reports it on reconnecting.
             Stage::Accepted { with, .. } => self.end_offer(slot, with, OfferEnd::IngressLost),
             Stage::Scheduled { .. } | Stage::Stranded { .. } => {}
             _ => return,
@@ -342,7 +356,8 @@ impl Centre {
         }
     }
 
-    /// Gives a callback to the connector after its own, by name, those of cities in service first. False: there is no other.
+    /// Reassigns a callback to the next connector by name, preferring sites in service. Returns
+    /// `false` if there is none.
     fn pass_to_next(&mut self, slot: Slot<Contact>) -> bool {
         let own = &self.contacts.get(slot).ingress;
         if !self.is_replaceable(own) {
@@ -366,29 +381,30 @@ impl Centre {
         }
     }
 
-    /// Whether a missing line was one to a customer who is called back. If the agent's phone is in another call, it was not
-    /// rung, and nothing is known of the customer's line.
+    /// Returns whether a no-line failure concerns the callback's customer leg. If the agent's phone
+    /// is in another call, it was not rung and the state of the customer leg is unknown.
     pub(crate) fn may_lack_line(&self, slot: Slot<Contact>, agent: Slot<Agent>) -> bool {
         let agent = self.agents.get(agent);
-        // Whoever has said to be ready since could get the same offer again at once.
+        // An agent who has since become ready could get the same offer again immediately.
         let was_not_rung = agent.phone_in_use && agent.pending.is_some();
         self.is_called_back(slot) && !(self.goes_by(4) && was_not_rung)
     }
 
-    /// An offer ends because there was no free line to the customer.
+    /// Ends an offer because no trunk channel to the customer was free, and schedules a retry.
     pub(crate) fn lacks_line(&mut self, slot: Slot<Contact>, with: Engagement) {
         self.end_offer(slot, with, OfferEnd::BridgeFailed);
         let again = self.after_no_line(slot);
         self.schedule(slot, again);
     }
 
-    /// There was no free line to the customer: another city calls, if there is one. Returns when.
+    /// Passes the callback to another connector, if any, after a no-line failure. Returns the retry
+    /// time.
     fn after_no_line(&mut self, slot: Slot<Contact>) -> LogTime {
         self.pass_to_next(slot);
         self.clocks.now.plus(limits::NO_LINE_FOR)
     }
 
-    /// Those that wait for their front end, in the order of their places.
+    /// Returns the stranded callbacks that match `which`, in queue order.
     fn stranded_callbacks(&self, which: impl Fn(&Contact) -> bool) -> Vec<Slot<Contact>> {
         let waits = |slot: &Slot<Contact>| {
             let contact = self.contacts.get(*slot);
@@ -401,7 +417,8 @@ impl Centre {
         contacts
     }
 
-    /// A customer was called back and could not be reached: again after a pause, or never again.
+    /// Handles a callback that did not reach the customer: retries after a pause, or closes it
+    /// after the last attempt.
     pub(crate) fn call_in_vain(&mut self, slot: Slot<Contact>, with: Engagement) {
         self.end_offer(slot, with, OfferEnd::BridgeFailed);
         if self.count_attempt(slot) {
@@ -411,9 +428,10 @@ impl Centre {
         }
     }
 
-    /// The time to connect a customer who is called back is over, and the front end has said nothing. Perhaps it has
-    /// called nobody, so no attempt counts until it says so, or the customer hung up; but agents are not to be rung
-    /// for it without a pause.
+    /// Handles a callback's connect timeout without a report from the ingress.
+    ///
+    /// The ingress may not have dialled, so an attempt counts only once it reports one or the
+    /// customer hung up. The retry pause still applies so that agents are not rung repeatedly.
     pub(crate) fn await_report(&mut self, slot: Slot<Contact>, with: Engagement) {
         self.end_offer(slot, with, OfferEnd::BridgeTimeout);
         if self.contacts.get(slot).callback().hung_up && self.count_attempt(slot) {
@@ -428,8 +446,8 @@ impl Centre {
         self.schedule(slot, self.clocks.now.plus(pause));
     }
 
-    /// The front end says why an offer came to nothing whose time to connect was over, as a phone that is silent takes
-    /// longer than that to fail. False: there was none.
+    /// Applies a failure report that arrives after the offer's connect timeout, as happens when an
+    /// unresponsive phone takes longer to fail. Returns `false` if no such offer exists.
     pub(crate) fn report_late(
         &mut self,
         slot: Slot<Contact>,
@@ -442,11 +460,11 @@ impl Centre {
         let Some(past) = contact.past_offers.iter_mut().find(is_late) else { return false };
         past.end = OfferEnd::BridgeFailed;
         let (agent, ended) = (past.agent.clone(), past.ended);
-        // The front end may be calling for a later offer.
+        // The ingress may be dialling for a later offer.
         let is_latest = contact.past_offers.last().is_some_and(|past| past.token == token)
             && !matches!(contact.stage, Stage::Accepted { .. });
         let site = contact.site;
-        // A hang-up has counted already.
+        // A hang-up has already been counted.
         let is_called = contact.waits_as() == Channel::Callback && !contact.callback().hung_up;
         let again = awaits_report(contact).filter(|_| is_latest);
         let unanswered = self.unanswered(slot);
@@ -468,7 +486,7 @@ impl Centre {
         let paused = ended.plus(self.queues.get(contact.queue).callbacks.pause);
         if why.is_none_or(BridgeFailure::is_of_customer) {
             if !self.count_attempt(slot) {
-                // The front end was away, and was to call again as soon as it was back.
+                // The retry was brought forward when the ingress reconnected; restore the pause.
                 if again.is_some_and(|again| again < paused) {
                     self.reschedule(slot, paused);
                 }
@@ -476,7 +494,7 @@ impl Centre {
                 self.close_before_answer(slot, Ending::Unreached, OfferEnd::Withdrawn);
             }
         } else if why.is_some_and(BridgeFailure::is_of_agent) {
-            // The pause was for the customer, whom nobody has called.
+            // The customer was never dialled, so skip the pause.
             if contact.stage == (Stage::Scheduled { until: paused }) {
                 self.review_contact(slot);
             }
@@ -486,7 +504,7 @@ impl Centre {
         true
     }
 
-    /// Counts a call in vain. Returns whether it was the last.
+    /// Counts a failed attempt and returns whether it was the last one allowed.
     fn count_attempt(&mut self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get_mut(slot);
         let queue = contact.queue;
@@ -496,8 +514,8 @@ impl Centre {
     }
 }
 
-/// The time of the next call to a customer if no outcome of the latest call was reported. None: the callback waits for
-/// something else.
+/// Returns the retry time of a callback whose latest attempt has no reported outcome, or `None` if
+/// it is waiting for another reason.
 fn awaits_report(contact: &Contact) -> Option<LogTime> {
     let callback = contact.callback();
     let is_unsaid = callback.called_until != AttendedTime::default() && !callback.held;

@@ -1,4 +1,4 @@
-//! What agents choose from: reasons of breaks, and dispositions.
+//! Configuration of break reason codes and disposition codes.
 
 use super::configure::check_revision;
 use super::{Outcome, unknown};
@@ -50,7 +50,7 @@ impl Centre {
         self.deleted(list.kind(), place.1.as_str())
     }
 
-    /// Dispositions that are limited to a queue are limited to its successor.
+    /// Moves dispositions restricted to queue `instead` to its successor.
     pub(crate) fn limit_choices_to(&mut self, successor: &QueueId, instead: &QueueId) {
         let mut changed = alloc::vec::Vec::new();
         for ((list, id), entry) in &mut self.choices {
@@ -68,7 +68,7 @@ impl Centre {
         }
     }
 
-    /// Whether an agent without contacts is not ready for a reason that counts as work.
+    /// Returns whether an agent without contacts is not ready for a reason that counts as work.
     pub(crate) fn is_at_work(&self, agent: &Agent) -> bool {
         let (Presence::NotReady(reason), false) = (&agent.presence, agent.is_busy()) else {
             return false;

@@ -1,4 +1,4 @@
-//! The end of a contact: its record, its counts, and what is remembered of it.
+//! Closing contacts: records, counters and the memory of closed contacts.
 
 use alloc::boxed::Box;
 use alloc::sync::Arc;
@@ -21,8 +21,8 @@ use crate::text::{Attributes, Label};
 use crate::time::Millis;
 
 impl Centre {
-    /// Closes a contact that is not in its place in a queue. If it is with an agent, the agent's
-    /// part has been handled (or is given up as an orphan).
+    /// Closes a contact that is not enqueued. If an agent has the contact, the agent's part is
+    /// counted as handled or given up as an orphan.
     pub(crate) fn close(&mut self, slot: Slot<Contact>, outcome: Outcome) {
         self.clamp_way(slot);
         let stage = self.contacts.get(slot).stage;
@@ -121,7 +121,7 @@ impl Centre {
             let knows_closed = self.goes_by(4);
             let tally = Arc::make_mut(&mut self.tally);
             match ended < now {
-                // The current tally may have begun after the backdated end.
+                // The current statistics interval may have begun after the backdated end.
                 true => tally.add_earlier_contact(&record),
                 false => tally.add_contact_by(&record, target, knows_closed),
             }
@@ -135,8 +135,8 @@ impl Centre {
         self.review_held_for_line(others);
     }
 
-    /// Adds the rare fields of a contact to its record. Returns what earlier agents said of it and the record does not
-    /// have.
+    /// Copies a contact's rarely used fields into its record. Returns events for earlier agents'
+    /// dispositions that the record lacks.
     fn add_details(&mut self, record: &mut ContactRecord, details: Details) -> Vec<ContactEvent> {
         record.notes = details.all_notes().written();
         let Details {
@@ -156,7 +156,7 @@ impl Centre {
             erased,
         } = details;
         record.wrap_up.0 = record.wrap_up.0.saturating_add(self.wrap_up_of(&earlier).0);
-        // What the last agent said of it stands.
+        // The last agent's disposition wins.
         let mut said = earlier.iter().rev();
         record.disposition = disposition.or_else(|| said.find_map(|e| e.disposition.clone()));
         let mut said = earlier.iter().rev();
@@ -170,8 +170,7 @@ impl Centre {
         others
     }
 
-    /// Closes a contact that nobody answered and that is not with an agent; counts how its
-    /// waiting ended.
+    /// Closes an unanswered contact that is not with an agent, and counts how its wait ended.
     pub(crate) fn close_unanswered(&mut self, slot: Slot<Contact>, outcome: Outcome) {
         let contact = self.contacts.get(slot);
         let (queue, site) = (contact.queue, contact.site);
@@ -193,7 +192,7 @@ impl Centre {
         self.close(slot, outcome);
     }
 
-    /// Takes a contact out of wherever it is before it was answered, and closes it.
+    /// Removes an unanswered contact from its queue or offer and closes it.
     pub(crate) fn close_before_answer(
         &mut self,
         slot: Slot<Contact>,
@@ -210,7 +209,7 @@ impl Centre {
         self.close_unanswered(slot, outcome);
     }
 
-    /// Counts what an agent did with a contact.
+    /// Counts an agent's talk, hold and wrap-up time for a contact.
     pub(crate) fn count_handled(&mut self, slot: Slot<Contact>, with: Engagement, wrap_up: Millis) {
         let contact = self.contacts.get(slot);
         let (talk, hold, queue) = (contact.talk_here, contact.hold_here, contact.queue);
@@ -232,7 +231,7 @@ impl Centre {
             .count(now, settings, |c| c.handle(talk, hold, wrap_up));
     }
 
-    /// Counts a contact that leaves a queue for another one.
+    /// Counts a contact that overflows to another queue.
     pub(crate) fn count_overflow(
         &mut self,
         queue: Slot<Queue>,
@@ -246,8 +245,8 @@ impl Centre {
         self.count_in_drill(count);
     }
 
-    /// Takes back the questions about a contact that nobody has answered yet, and ends those to people outside: whoever
-    /// asked does not have the contact any more.
+    /// Withdraws a contact's unanswered consultations and ends its external ones, because the
+    /// consulting agent no longer has the contact.
     pub(crate) fn withdraw_consultations(&mut self, slot: Slot<Contact>) {
         let details = self.contacts.get(slot).details.as_deref();
         for consult in details.map(|details| details.consults.clone()).unwrap_or_default() {
@@ -257,10 +256,11 @@ impl Centre {
         }
     }
 
-    /// Consultations end with the contact they are for, unless a colleague is already talking.
+    /// Ends a closing contact's consultations, except those in which a colleague is already
+    /// talking.
     fn end_consultations(&mut self, slot: Slot<Contact>) {
         if self.contacts.get(slot).details.is_none() {
-            return; // As most contacts: they have no consultations either.
+            return; // Common case: no details, so no consultations.
         }
         self.withdraw_consultations(slot);
         let contact = self.contacts.get(slot);
@@ -275,7 +275,8 @@ impl Centre {
         }
     }
 
-    /// A live contact of this ingress; none: it is not live.
+    /// Looks up a live contact and checks that `principal` may act for its ingress. Returns `None`
+    /// if the contact is not live.
     pub(crate) fn find_own_contact(
         &mut self,
         principal: &PrincipalId,
@@ -291,7 +292,7 @@ impl Centre {
         Ok(Some(slot))
     }
 
-    /// The refusal of a command for a contact that is not live.
+    /// Returns the rejection for a command on a contact that is not live.
     pub(crate) fn closed_or_unknown(&self, id: &ContactId) -> Rejection {
         match self.closed.find(id) {
             Some(_) => Rejection::StaleToken { contact: id.clone(), now: ContactNow::Closed },
@@ -300,7 +301,8 @@ impl Centre {
     }
 }
 
-/// The dispositions of earlier agents that differ from the one in the contact's record. They follow it as amendments.
+/// Returns earlier agents' dispositions that differ from the record's, as amendments to emit after
+/// the record.
 fn said_otherwise(
     earlier: Vec<Earlier>,
     disposition: Option<&Label>,

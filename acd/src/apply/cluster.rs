@@ -1,4 +1,4 @@
-//! Commands of the leader: time, gaps, checkpoints.
+//! Cluster commands: log time, gaps and checkpoints.
 
 use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
@@ -45,7 +45,7 @@ impl Centre {
             ClusterCommand::SetTime { to } => {
                 self.require_first()?;
                 let from = self.move_time(to)?;
-                // Nobody waited while the clock was being put right.
+                // A clock correction does not count as attended time.
                 self.add_gap(to.since(from));
                 self.fire_due();
                 self.events.push(Event::TimeSet { from, to });
@@ -83,7 +83,7 @@ impl Centre {
             ClusterCommand::Erase { key, customers, recordings, contacts } => {
                 self.erase(key, customers, &recordings, &contacts)
             }
-            // For the audit trail.
+            // Only recorded in the audit log.
             ClusterCommand::BackUp { node, .. } => {
                 self.find_node(node)?;
                 Ok(Reply::Done)
@@ -96,8 +96,10 @@ impl Centre {
         }
     }
 
-    /// Whether a program knows the version must not decide what the state is: it is the same on
-    /// all replicas, and one that cannot go on from here says so.
+    /// Raises the feature level by one.
+    ///
+    /// The outcome must be the same on all replicas, so it does not depend on whether this binary
+    /// supports the level. A replica that cannot continue reports that instead.
     fn raise_version(&mut self, to: u32) -> Outcome {
         let now = self.version;
         let next = now.saturating_add(1);
@@ -120,11 +122,11 @@ impl Centre {
         if to == 3 {
             self.leave_questions_out();
         }
-        // What a version changes of the order of agents holds from here on.
+        // Changes to agent ordering take effect from here.
         let agents: Vec<_> = self.agents.slots().collect();
         for agent in agents {
             self.touch(agent);
-            // From here on there are records of it.
+            // Start the agent's state records.
             self.note_state(agent, &AgentEvent::Ready);
         }
         self.reclassify_returning_sites();
@@ -133,14 +135,14 @@ impl Centre {
         }
     }
 
-    /// From here on contacts are counted for the records. What is closed at this very time is not.
+    /// Starts collecting interval statistics. Contacts closed at exactly this instant are excluded.
     fn begin_tally(&mut self) {
         if self.goes_by(3) && self.tally.since == LogTime(0) {
             self.tally = Arc::new(Tally::since(self.clocks.now.plus(Millis(1))));
         }
     }
 
-    /// Questions to colleagues do not count in the length of queues any more.
+    /// Removes consultations from queue lengths.
     fn leave_questions_out(&mut self) {
         let is_counted = |c: &&Contact| c.stage.is_in_line() && c.consult_of().is_some();
         let queues: Vec<_> = self.contacts.iter().filter(is_counted).map(|c| c.queue).collect();
@@ -149,7 +151,7 @@ impl Centre {
         }
     }
 
-    /// For the audit trail, which has every act of administration with what came of it.
+    /// Validates a leadership transfer so that the audit log records the action and its outcome.
     fn transfer_leader(&self, to: &LeaderChoice, stays: Option<Label>) -> Outcome {
         match to {
             LeaderChoice::Node(node) | LeaderChoice::NotNode(node) => {
@@ -184,7 +186,7 @@ impl Centre {
         self.begin_version(rules);
         self.replay = replay;
         if replay {
-            // The log that is replayed may be older than the stamp of this entry.
+            // The replayed log may predate this entry's timestamp.
             self.clocks = Clocks::default();
             self.tally = Arc::default();
             self.begin_tally();
@@ -209,8 +211,8 @@ impl Centre {
         Reply::Time { now: self.clocks.now, next_deadline: self.next_deadline() }
     }
 
-    /// Time moves before anything of the entry happens, so that no deadline fires in the entry
-    /// that made it.
+    /// Rejects the command unless it is the first of its entry. Time must advance before anything
+    /// else happens, so that no deadline fires in the entry that set it.
     pub(super) fn require_first(&self) -> Result<(), Rejection> {
         if self.entry.commands == 0 { Ok(()) } else { Err(Rejection::NotFirst) }
     }
@@ -229,14 +231,14 @@ impl Centre {
         Ok(from)
     }
 
-    /// Deadlines on the attended clock move by the gap. Not beyond now: that clock never goes
-    /// back.
+    /// Postpones attended-time deadlines by `gap`, clamped so that the attended clock never goes
+    /// backwards.
     fn add_gap(&mut self, gap: Millis) {
         let since_last = self.clocks.now.since(self.entry.previous);
         self.clocks.gaps.0 = self.clocks.gaps.0.saturating_add(gap.0.min(since_last.0));
     }
 
-    /// Keeps this replica's hash, and judges the hashes reported of the last checkpoint.
+    /// Stores this replica's state hash and evaluates the votes on the previous checkpoint.
     fn take_checkpoint(&mut self, about: u64, votes: &[CheckpointVote]) -> Outcome {
         if votes.len() > limits::CHECKPOINT_VOTES_MAX {
             let max = limits::CHECKPOINT_VOTES_MAX as u64;
@@ -248,16 +250,16 @@ impl Centre {
             for vote in members {
                 *counts.entry(vote.hash).or_default() += 1;
             }
-            // Only a majority of the members judges. Of replicas that differ without one nobody
-            // can tell who is right: the next checkpoint may, with the votes that are missing. The
-            // judgement is in the log, so a wrong one would stop replicas again after each restart.
+            // Only a quorum of members can declare divergence. Without one the correct hash is
+            // unknown, and a later checkpoint may settle it. The verdict is in the log, so a wrong
+            // one would stop replicas again after every restart.
             let quorum = self.nodes.len() / 2 + 1;
             let majority = counts.iter().find(|(_, n)| **n >= quorum).map(|(hash, _)| *hash);
             if let Some(majority) = majority.filter(|majority| *majority != own) {
                 self.events.push(Event::Diverged { index, own, majority });
             }
         }
-        // What this entry changed so far counts.
+        // Include this entry's changes so far.
         self.settle();
         self.hash_changed();
         let hash = self.state_hash();
@@ -268,7 +270,7 @@ impl Centre {
     }
 }
 
-/// One vote a node, the first.
+/// Returns the first vote of each node.
 fn unique_voters(votes: &[CheckpointVote]) -> impl Iterator<Item = &CheckpointVote> {
     let first = |(at, vote): &(usize, &CheckpointVote)| {
         let earlier: Vec<_> = votes[..*at].iter().map(|v| v.node).collect();

@@ -1,4 +1,4 @@
-//! Sites, skills, calendars, principals, settings: create, change, delete.
+//! Configuration of sites, skills, calendars, principals and settings.
 
 use alloc::boxed::Box;
 use alloc::string::String;
@@ -24,7 +24,7 @@ use crate::site::Site;
 use crate::table::{Entity, Slot, Table};
 use crate::time::LogTime;
 
-/// Refuses a command that expects another revision. An object that does not exist has 0.
+/// Rejects the command if `expected` is not the current revision. A missing object has revision 0.
 pub(crate) fn check_revision(
     id: &str,
     expected: Option<Revision>,
@@ -39,7 +39,7 @@ pub(crate) fn check_revision(
     }
 }
 
-/// Refuses to delete what is in use; names the first user.
+/// Rejects the deletion of an object that is in use, naming its first user.
 pub(crate) fn check_unused(id: &str, users: impl Iterator<Item = String>) -> Result<(), Rejection> {
     match users.min() {
         Some(by) => Err(Rejection::InUse { id: id.into(), by }),
@@ -47,7 +47,7 @@ pub(crate) fn check_unused(id: &str, users: impl Iterator<Item = String>) -> Res
     }
 }
 
-/// Refuses one more than the table may hold.
+/// Rejects an insertion into a full table.
 pub(crate) fn check_room<T: Entity>(
     table: &Table<T>,
     what: &'static str,
@@ -130,7 +130,7 @@ impl Centre {
             }
             ConfigCommand::PutCustomerAttributes { attributes, expected } => {
                 self.change_settings(expected, |centre| {
-                    // Contacts that came before keep the names that they have.
+                    // Existing contacts keep their current names.
                     centre.customer_attributes = normalise_customer_attributes(attributes)?;
                     Ok(())
                 })
@@ -161,29 +161,31 @@ impl Centre {
         }
     }
 
-    /// Says that a configured object has a new revision, whoever or whatever changed it: an
-    /// administrator who looks at the old one must know.
+    /// Emits an object's new revision. Every change must do so, whatever its cause, so that clients
+    /// can detect stale data.
     pub(crate) fn tell_revision(&mut self, kind: ObjectKind, id: &str, revision: Revision) {
         self.events.push(Event::Config { kind, id: id.into(), revision: Some(revision) });
     }
 
-    /// Says what became of a configured object, and answers with its revision.
+    /// Emits an object's new revision and returns it as the reply.
     pub(crate) fn revised(&mut self, kind: ObjectKind, id: &str, revision: Revision) -> Outcome {
         self.tell_revision(kind, id, revision);
         Ok(Reply::Revised { revision })
     }
 
-    /// Says that a configured object is gone.
+    /// Emits the deletion of a configured object.
     pub(crate) fn deleted(&mut self, kind: ObjectKind, id: &str) -> Outcome {
         self.events.push(Event::Config { kind, id: id.into(), revision: None });
-        // Classes may hold the slots of what is gone; the next thing there is something else.
+        // Matching classes may refer to the freed slot, which will be reused.
         self.forget_classes = true;
         Ok(Reply::Done)
     }
 
     // -- Sites --------------------------------------------------------------------------------------
 
-    /// Creates or changes a site. `rules`, here and below: fields that came after this version of the rules stay as they are.
+    /// Creates or updates a site.
+    ///
+    /// Here and below, fields introduced after feature level `rules` keep their values.
     pub(crate) fn put_site(
         &mut self,
         rules: u32,
@@ -303,7 +305,7 @@ impl Centre {
         self.revised(ObjectKind::Calendar, id.as_str(), revision)
     }
 
-    /// Creates or changes opening hours, and does not say so yet.
+    /// Creates or updates a calendar without emitting its revision.
     pub(crate) fn configure_calendar(
         &mut self,
         config: Calendar,
@@ -337,15 +339,15 @@ impl Centre {
         Ok(slot)
     }
 
-    /// The time at which people are told that a calendar runs out. One that comes too late for that raises the
-    /// alarm at once.
+    /// Returns when to raise the alarm that a calendar is running out. The alarm is raised
+    /// immediately if that time has passed.
     pub(crate) fn alarm_of(&self, config: &Calendar) -> Option<LogTime> {
         let before = self.settings.calendar_alarm_before;
         let at = config.covers_until.0.saturating_sub(before.0);
         Some(LogTime(at.max(self.clocks.now.0 + 1)))
     }
 
-    /// Queues with these opening hours have others now.
+    /// Re-evaluates the callbacks of all queues that use a changed calendar.
     pub(crate) fn review_calendar(&mut self, id: &CalendarId) {
         let mut queues: Vec<_> = self.queues.slots().collect();
         queues.retain(|queue| self.queues.get(*queue).config.calendar.as_ref() == Some(id));
@@ -381,7 +383,7 @@ impl Centre {
         self.revised(ObjectKind::Principal, id.as_str(), revision)
     }
 
-    /// Gives a principal roles, and does not say so yet.
+    /// Sets a principal's roles without emitting its revision.
     pub(crate) fn configure_principal(
         &mut self,
         id: &PrincipalId,
@@ -434,7 +436,8 @@ impl Centre {
         self.revised(ObjectKind::Principal, id.as_str(), revision)
     }
 
-    /// The limit of a principal with these roles.
+    /// Validates and normalises the scope of a principal with `roles`. Returns `None` if it is
+    /// unrestricted.
     pub(crate) fn checked_scope(
         &self,
         roles: Roles,
@@ -448,7 +451,8 @@ impl Centre {
         Ok(Some(scope).filter(|scope| !scope.is_everything()).map(Box::new))
     }
 
-    /// Refuses a limit to queues and sites that do not exist. A team is made by naming it.
+    /// Rejects a scope with unknown queues or sites. Teams are created implicitly, so they are not
+    /// checked.
     fn check_names(&self, scope: &Scope) -> Result<(), Rejection> {
         for queue in &scope.queues {
             self.find_queue(queue)?;
@@ -465,7 +469,7 @@ impl Centre {
         };
         check_revision(id.as_str(), expected, Some(self.principals.get(slot).revision))?;
         self.check_an_admin_is_left(id, Roles::NONE)?;
-        // Nobody else could say that their customers are gone.
+        // No other principal could report that these customers have left.
         let contacts = self.contacts.iter().filter(|c| c.ingress == *id);
         check_unused(id.as_str(), contacts.map(|c| alloc::format!("contact {}", c.id)))?;
         self.principals.remove(slot);
@@ -476,7 +480,7 @@ impl Centre {
         self.deleted(ObjectKind::Principal, id.as_str())
     }
 
-    /// Somebody must be able to give roles.
+    /// Rejects a change that would leave no admin to grant roles.
     fn check_an_admin_is_left(&self, but: &PrincipalId, roles: Roles) -> Result<(), Rejection> {
         let admin = Roles::of(&[Role::Admin]);
         if self.has_another_admin(but) || roles.any_of(admin) {
@@ -487,7 +491,7 @@ impl Centre {
 
     // -- Settings -------------------------------------------------------------------------------------
 
-    /// Changes a part of the settings, or all of them.
+    /// Applies `change` to the settings and increments their revision.
     pub(crate) fn change_settings(
         &mut self,
         expected: Option<Revision>,
@@ -499,8 +503,8 @@ impl Centre {
         self.revised(ObjectKind::Settings, "settings", self.settings_revision)
     }
 
-    /// An OpenID provider whose groups are limited to what exists. People who signed in through the earlier one are
-    /// checked at the new one within a minute.
+    /// Validates an OpenID provider, including the scopes of its groups. Users signed in through
+    /// the previous provider are rechecked against the new one within a minute.
     pub(crate) fn checked_provider(
         &self,
         provider: Option<Provider>,

@@ -1,5 +1,6 @@
-//! Queues: create, change, delete, close, reopen. Contacts that wait are moved to the demand
-//! they have under the new configuration.
+//! Creating, updating, deleting, closing and reopening queues.
+//!
+//! Waiting contacts are moved to the demand that they have under the new configuration.
 
 use alloc::vec::Vec;
 
@@ -27,7 +28,7 @@ impl Centre {
         self.revised(ObjectKind::Queue, id.as_str(), revision)
     }
 
-    /// Creates or changes a queue, and does not say so yet.
+    /// Creates or updates a queue without emitting its revision.
     pub(crate) fn configure_queue(
         &mut self,
         config: QueueConfig,
@@ -41,7 +42,7 @@ impl Centre {
                 let queue = self.queues.get(slot);
                 check_revision(id, expected, Some(queue.revision))?;
                 if self.goes_by(4) && *queue.config == config {
-                    // Those who wait need not enter it again.
+                    // Unchanged, so waiting contacts need not be requeued.
                     self.queues.get_mut(slot).revision.0 += 1;
                 } else {
                     self.replace_queue_config(slot, config);
@@ -57,7 +58,7 @@ impl Centre {
         }
     }
 
-    /// Changes a part of a queue, and leaves the others as they are.
+    /// Applies a partial change to a queue and increments its revision.
     pub(crate) fn amend_queue(
         &mut self,
         id: &QueueId,
@@ -108,11 +109,11 @@ impl Centre {
         }
     }
 
-    /// Whether a contact that waits too long in queue after queue would come back to this one. Such a
-    /// circle is refused: the contact would go round for ever, counted again in each queue.
+    /// Returns whether the queue's overflow chain forms a cycle. Cycles are rejected because a
+    /// contact would loop forever and be counted again in each queue.
     fn overflows_in_a_circle(&self, config: &QueueConfig) -> bool {
         let mut next = &config.overflow;
-        // Circles elsewhere were refused, so this ends.
+        // Terminates because no other cycle can exist.
         while let Overflow::Queue(queue) = next {
             if *queue == config.id {
                 return true;
@@ -125,7 +126,7 @@ impl Centre {
         false
     }
 
-    /// All contacts that refer to a queue, by place.
+    /// Returns all contacts that refer to `queue`, in queue order.
     pub(crate) fn contacts_of(&self, queue: Slot<Queue>) -> Vec<Slot<Contact>> {
         if self.queues.get(queue).contacts == 0 {
             return Vec::new();
@@ -136,9 +137,8 @@ impl Centre {
         contacts
     }
 
-    /// Changes a queue's configuration under the contacts that wait in it. Steps they have
-    /// reached are kept, as far as there are as many; waits that are limited stay as they were
-    /// on entry.
+    /// Replaces a queue's configuration while contacts wait in it. Contacts keep their step,
+    /// clamped to the new last step, and the wait deadline set on entry.
     fn replace_queue_config(&mut self, slot: Slot<Queue>, config: QueueConfig) {
         let last_step = config.steps.len() as u8 - 1;
         let contacts = self.contacts_of(slot);
@@ -194,7 +194,7 @@ impl Centre {
         check_unused(id.as_str(), agents.chain(queues).chain(contacts).chain(choices))
     }
 
-    /// Everything that refers to a queue refers to its successor: contacts, agents, queues.
+    /// Redirects the contacts, agents and queues that refer to a queue to its successor.
     fn hand_over(
         &mut self,
         slot: Slot<Queue>,
@@ -263,8 +263,8 @@ impl Centre {
         Ok(())
     }
 
-    /// What becomes of a contact whose queue has a successor. Conversations, calls of agents and questions to colleagues
-    /// do not wait for it to open.
+    /// Decides the admission of a contact to its queue's successor. Conversations, outbound calls
+    /// and consultations are admitted even if the successor is closed.
     fn admit_successor(&self, from: Slot<Queue>, to: Slot<Queue>, contact: &Contact) -> Admission {
         let is_outgoing = contact.is_outgoing();
         if contact.stage.is_live() || is_outgoing || contact.consult_of().is_some() {
@@ -300,12 +300,12 @@ impl Centre {
         self.events.push(Event::QueueClosed { queue: id.clone(), until });
         self.tell_revision(ObjectKind::Queue, id.as_str(), revision);
         if flush {
-            // Callbacks are not on the line; they are called when it opens again.
+            // Callbacks have no caller on the line; they are placed when the queue reopens.
             for contact in self.contacts_of(slot) {
-                // A contact that closes takes its consultations along.
+                // Closing a contact also closes its consultations.
                 let Some(found) = self.contacts.try_get(contact) else { continue };
                 let on_the_line = found.waits_as() != crate::channel::Channel::Callback;
-                // Its city may be serving it, and does not hear of this.
+                // An island may be serving the contact and would not see the flush.
                 let is_kept = found.is_kept();
                 match found.stage {
                     Stage::Queued if on_the_line => {
@@ -342,14 +342,14 @@ impl Centre {
     }
 }
 
-/// Whether a queue's configuration names another queue.
+/// Returns whether `config` refers to queue `id`.
 fn refers_to(config: &QueueConfig, id: &QueueId) -> bool {
     let overflows = [&config.overflow, &config.closed];
     config.steps.iter().any(|s| s.extra_queues.contains(id))
         || overflows.into_iter().any(|o| *o == Overflow::Queue(id.clone()))
 }
 
-/// The configuration with `from` replaced by `to`; a queue does not refer to itself.
+/// Replaces references to `from` with `to`, dropping any self-references.
 fn redirect(mut config: QueueConfig, from: &QueueId, to: &QueueId) -> QueueConfig {
     let own = config.id.clone();
     for step in &mut config.steps {

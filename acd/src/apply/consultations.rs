@@ -1,7 +1,7 @@
-//! Asking a colleague about a contact, and letting the colleague into the conversation.
+//! Consultations and conferences.
 //!
-//! The question is a contact of its own, linked to the customer's. In a conference both go on, and the front end lets all
-//! three hear each other.
+//! A consultation is a separate contact linked to the customer's. In a conference both contacts
+//! continue and the ingress bridges all three parties.
 
 use alloc::vec::Vec;
 
@@ -22,7 +22,8 @@ use crate::table::Slot;
 use crate::text::Attributes;
 
 impl Centre {
-    /// The target of a transfer or consultation: a queue, and the agent to wait for.
+    /// Resolves the target of a transfer or consultation to a queue and an optional preferred
+    /// agent.
     pub(crate) fn target(
         &self,
         contact: Slot<Contact>,
@@ -102,7 +103,7 @@ impl Centre {
         Ok(reply)
     }
 
-    /// Ends a question for whoever has asked it, or takes it back.
+    /// Ends or withdraws a consultation on behalf of the consulting agent.
     pub(crate) fn end_consult(&mut self, slot: Slot<Contact>, consult: &ContactId) -> Outcome {
         let is_asked = self.contacts.get(slot).consults().contains(consult);
         let second = self.contacts.find(consult.as_str()).filter(|_| is_asked);
@@ -120,9 +121,9 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    // -- Together -----------------------------------------------------------------------------------
+    // -- Conferences ------------------------------------------------------------------------------
 
-    /// Lets the customer and the colleague who is asked by a consultation hear each other.
+    /// Starts a conference between the customer and the consulted colleague.
     pub(crate) fn confer(&mut self, slot: Slot<Contact>, consult: ContactId) -> Outcome {
         let contact = self.contacts.get(slot);
         if !is_talking(contact) {
@@ -145,14 +146,15 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Consultations whose colleagues talk with the customer, in the order they began.
+    /// Returns the consultations that are in conference with the customer, oldest first.
     pub(crate) fn in_conference(&self, slot: Slot<Contact>) -> impl Iterator<Item = Slot<Contact>> {
         let consults = self.contacts.get(slot).consults().iter();
         let live = consults.filter_map(move |consult| self.contacts.find(consult.as_str()));
         live.filter(move |second| self.contacts.get(*second).is_in_conference())
     }
 
-    /// The consultation whose colleague has the customer when the agent leaves the conference.
+    /// Returns the consultation whose colleague takes over the customer when the agent leaves the
+    /// conference.
     pub(crate) fn left_with(&self, slot: Slot<Contact>) -> Option<Slot<Contact>> {
         self.in_conference(slot).find(|second| {
             let second = self.contacts.get(*second);
@@ -161,7 +163,8 @@ impl Centre {
         })
     }
 
-    /// The customer is apart from the colleagues, who talk on with the agent; or one of these from both.
+    /// Splits a conference. For the customer's contact, the colleagues continue with the agent
+    /// alone; for a consultation, only that colleague leaves.
     pub(crate) fn part(&mut self, slot: Slot<Contact>) {
         let own = Some(slot).filter(|slot| self.contacts.get(*slot).is_in_conference());
         let apart: Vec<_> = self.in_conference(slot).chain(own).collect();
@@ -170,7 +173,7 @@ impl Centre {
         }
     }
 
-    /// The customer is gone, and nobody in the conference has anybody to talk about.
+    /// Ends the conference legs after the customer has left.
     pub(crate) fn end_conference(&mut self, slot: Slot<Contact>) {
         let others: Vec<_> = self.in_conference(slot).collect();
         for second in others {

@@ -1,4 +1,5 @@
-//! Commands for a contact that is before an agent, by agents and front ends: accept, bridge, hold, mute, end.
+//! Agent and ingress commands for an offered or connected contact: accept, bridge, hold, mute and
+//! end.
 
 use super::enqueue::consult_fingerprint;
 use super::offers::Unanswered;
@@ -48,14 +49,14 @@ impl Centre {
         if !self.leaves_phone_connected(slot, &command, is_by_agent) {
             return self.change_conversation(slot, with, command);
         }
-        // Noted first, because the contact may be closed by the command.
+        // Collected first because the command may close the contact.
         let agents = self.agents_at_phone_of(slot, with.agent);
         let reply = self.change_conversation(slot, with, command)?;
         agents.into_iter().for_each(|agent| self.begin_other_call(agent));
         Ok(reply)
     }
 
-    /// Carries out a command of the agent who has the contact, or hands the contact over if the agent leaves it.
+    /// Applies a command from the contact's agent, handing the contact over if the agent leaves it.
     fn change_conversation(
         &mut self,
         slot: Slot<Contact>,
@@ -72,8 +73,10 @@ impl Centre {
         self.carry_out_work(slot, with, command)
     }
 
-    /// Carries out a command of the agent who has the contact. Apart from the checks: in a function that takes a command
-    /// to pieces, the compiler notes before each call which of them are left to drop.
+    /// Dispatches a command from the contact's agent.
+    ///
+    /// Kept separate from the checks because a function that destructures a command has to update
+    /// drop flags before every call.
     fn carry_out_work(
         &mut self,
         slot: Slot<Contact>,
@@ -119,7 +122,7 @@ impl Centre {
         }
     }
 
-    /// Refuses whoever does not speak for the agent, or from a session that is over.
+    /// Rejects a principal that may not act for the agent, and commands from a stale session.
     pub(crate) fn check_desk(
         &self,
         principal: &PrincipalId,
@@ -135,12 +138,15 @@ impl Centre {
         Ok(())
     }
 
-    /// The contact is closed. Whoever repeats what closed it, or led there, gets the same answer. What its last agent
-    /// has to say of it after the wrap-up counts all the same, whichever session they say it in.
+    /// Handles a command for a closed contact.
     ///
-    /// Offers that came to nothing are not remembered: a repeated `Decline` (and `BridgeFailed`,
-    /// see [`Self::closed_or_unknown`]) is refused as `stale-token` with "closed", which tells the
-    /// sender all that is left to know.
+    /// A retry of a command that closed the contact, or led to its closing, gets the original
+    /// reply. The last agent's disposition and notes are still applied after wrap-up, from any
+    /// session.
+    ///
+    /// Failed offers are not remembered, so a repeated `Decline` (or `BridgeFailed`, see
+    /// [`Self::closed_or_unknown`]) is rejected as `stale-token` with state "closed", which is all
+    /// the sender needs.
     fn repeat_after_close(&mut self, principal: &PrincipalId, command: &WorkCommand) -> Outcome {
         let (contact, token) = command.subject();
         let Some(closed) = self.closed.find(contact) else {
@@ -173,7 +179,7 @@ impl Centre {
         }
     }
 
-    /// The answer to a repeat of what has made a second contact. None: it is none.
+    /// Returns the original reply if `command` repeats one that created a second contact.
     fn repeated_second(&self, command: &WorkCommand) -> Result<Option<Reply>, Rejection> {
         let (contact, _) = command.subject();
         match command {
@@ -188,10 +194,11 @@ impl Centre {
         }
     }
 
-    /// The token is not that of the present offer. Whoever repeats what ended it gets the same
-    /// answer; anybody else is told what is true now. That includes a repeated accept of an offer
-    /// whose bridge failed: told "accepted", the agent would wait for a caller who is back in the
-    /// queue.
+    /// Handles a command whose token is not that of the current offer.
+    ///
+    /// A retry of the command that ended the offer gets the original reply; anything else is
+    /// rejected with the current state. This includes a repeated accept after a failed bridge,
+    /// since "accepted" would leave the agent waiting for a caller who is back in the queue.
     fn repeat_after_offer(
         &mut self,
         principal: &PrincipalId,
@@ -229,7 +236,7 @@ impl Centre {
         Err(self.stale(slot))
     }
 
-    /// The refusal of an old token, with the contact's present state.
+    /// Returns the rejection for a stale token, with the contact's current state.
     pub(crate) fn stale(&self, slot: Slot<Contact>) -> Rejection {
         let contact = self.contacts.get(slot);
         let now = match contact.stage.engagement() {
@@ -248,12 +255,12 @@ impl Centre {
         if self.contacts.get(slot).stage.is_live() { Ok(()) } else { Err(self.wrong_state(slot)) }
     }
 
-    // -- Taking it --------------------------------------------------------------------------------
+    // -- Accepting --------------------------------------------------------------------------------
 
     pub(crate) fn accept(&mut self, slot: Slot<Contact>, with: Engagement) -> Outcome {
         let contact = self.contacts.get(slot);
         let bridging = contact.channel.needs_bridging();
-        // In any later stage this is a repeat.
+        // In any later stage this is a retry.
         if let Stage::Offered { .. } = contact.stage {
             if bridging {
                 let timeout = match contact.is_outgoing() {
@@ -281,7 +288,7 @@ impl Centre {
         if !matches!(self.contacts.get(slot).stage, Stage::Offered { .. }) {
             return Err(self.wrong_state(slot));
         }
-        // It was the phone that refused, as it was in another call.
+        // The phone rejected the call because it was busy.
         let was_busy = self.goes_by(4)
             && self.agents.get(with.agent).has_phone_alone()
             && self.is_kept_by_call(with.agent);
@@ -291,7 +298,7 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Customer and agent are connected: the contact is answered.
+    /// Connects customer and agent, and counts the contact as answered.
     fn connect(&mut self, slot: Slot<Contact>, with: Engagement) {
         let contact = self.contacts.get(slot);
         let queue = contact.queue;
@@ -326,7 +333,7 @@ impl Centre {
         self.tell_contact(slot, ContactEvent::Connected { token: with.token, agent, waited });
     }
 
-    /// The front end has connected the two.
+    /// Handles the ingress's report that customer and agent are bridged.
     pub(crate) fn bridged(
         &mut self,
         principal: &PrincipalId,
@@ -351,7 +358,7 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// The front end could not connect the two, and may know why.
+    /// Handles the ingress's report that bridging failed, with the cause if known.
     pub(crate) fn bridge_failed(
         &mut self,
         principal: &PrincipalId,
@@ -385,7 +392,7 @@ impl Centre {
                 self.lacks_line(slot, with);
                 return Ok(Reply::Done);
             }
-            // Nobody has called the customer: whatever the reason, it is not of theirs.
+            // The customer has not been dialled, so the failure cannot be on their side.
             let rang = why == Some(BridgeFailure::AgentNoAnswer);
             let end = if rang { OfferEnd::Rona } else { OfferEnd::BridgeFailed };
             self.give_back(slot, with, end, why);
@@ -404,7 +411,7 @@ impl Centre {
         }
     }
 
-    /// Consequences of a failed bridge, by its cause.
+    /// Handles a failed bridge according to its cause.
     fn blame(&mut self, slot: Slot<Contact>, with: Engagement, why: Option<BridgeFailure>) {
         use BridgeFailure as F;
         if self.contacts.get(slot).is_outgoing() {
@@ -412,14 +419,14 @@ impl Centre {
         }
         let is_called = self.is_called_back(slot);
         match why {
-            // Without a reason it may have been the customer: agents are not to be rung for it again and again.
+            // An unknown cause may be the customer, so avoid ringing agents repeatedly.
             why if is_called && why.is_none_or(F::is_of_customer) => self.call_in_vain(slot, with),
             Some(F::NoLine) if self.may_lack_line(slot, with.agent) => self.lacks_line(slot, with),
             _ => self.give_back(slot, with, OfferEnd::BridgeFailed, why),
         }
     }
 
-    /// Ends an offer, and puts the contact back in its place.
+    /// Ends an offer and requeues the contact at its original position.
     fn give_back(
         &mut self,
         slot: Slot<Contact>,
@@ -433,13 +440,13 @@ impl Centre {
         self.blame_agent(with.agent, unanswered, why);
         self.return_to_queue(slot);
         if why == Some(BridgeFailure::AgentSiteUnreachable) {
-            // All who wait are looked at again, and so is this one.
+            // Re-evaluates all waiting contacts, including this one.
             self.cut_off(site, with.site);
         }
     }
 
-    /// A phone that is in another city than its agent says nothing of the city where the agent works: it alone cannot
-    /// be reached.
+    /// Downgrades a site-unreachable failure to phone-off if the phone is not at the agent's site,
+    /// since the failure then says nothing about that site.
     pub(crate) fn of_phone(
         &self,
         agent: Slot<Agent>,
@@ -457,7 +464,7 @@ impl Centre {
         }
     }
 
-    /// Offers nothing more to an agent whose phone was not answered, or is off.
+    /// Stops offers to an agent whose phone was not answered or is off.
     pub(crate) fn blame_agent(
         &mut self,
         agent: Slot<Agent>,
@@ -505,7 +512,7 @@ impl Centre {
         }
     }
 
-    /// Lets nobody hear the agent, or lets them hear again.
+    /// Mutes or unmutes the agent.
     fn mute(&mut self, slot: Slot<Contact>, muted: bool) -> Outcome {
         let contact = self.contacts.get(slot);
         match contact.stage {
@@ -519,7 +526,8 @@ impl Centre {
         }
     }
 
-    /// Has the front end record the conversation, or pause that. It knows what it records: nothing changes here.
+    /// Asks the ingress to start or pause recording. The ingress owns the recording state, so
+    /// nothing changes here.
     fn ask_to_record(&mut self, slot: Slot<Contact>, on: bool) -> Outcome {
         match self.contacts.get(slot).stage {
             Stage::Connected { .. } | Stage::Held { .. } => {
@@ -530,14 +538,14 @@ impl Centre {
         }
     }
 
-    /// Whether the agent calls the customer, who has not answered yet.
+    /// Returns whether the contact is an outbound call that has not been answered yet.
     fn is_calling(&self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get(slot);
         contact.is_outgoing() && matches!(contact.stage, Stage::Accepted { .. })
     }
 
-    /// Ends the conversation, from either side: wrap-up, or closed if the queue has none or the
-    /// agent is not there to do it.
+    /// Ends the conversation from either side. The contact enters wrap-up, or is closed if there is
+    /// no wrap-up time or the agent is disconnected.
     pub(crate) fn end_conversation(&mut self, slot: Slot<Contact>) -> Outcome {
         let contact = self.contacts.get(slot);
         let (Stage::Connected { with, .. } | Stage::Held { with, .. }) = contact.stage else {
@@ -567,7 +575,7 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// It is the agent who ends the conversation, if there is one.
+    /// Records that the agent ended the conversation, if one is in progress.
     fn note_end(&mut self, slot: Slot<Contact>) {
         if let Stage::Connected { .. } | Stage::Held { .. } = self.contacts.get(slot).stage {
             self.note_way(slot, None, Happened::Plain(Plain::Ended));
@@ -596,7 +604,7 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Adds up the conversation that ends now.
+    /// Finalises the talk and hold time of a conversation that is ending.
     pub(crate) fn finish_talk(&mut self, slot: Slot<Contact>) {
         let now = self.event_time(slot);
         let contact = self.contacts.get_mut(slot);

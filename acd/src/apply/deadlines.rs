@@ -1,4 +1,4 @@
-//! Deadlines: what follows when nobody did anything in time.
+//! Deadline handling.
 
 use alloc::boxed::Box;
 use alloc::sync::Arc;
@@ -17,10 +17,12 @@ use crate::timers::{Due, Owner};
 use crate::way::{Happened, Plain};
 
 impl Centre {
-    /// Fires what is due, once per entry, at most [`limits::DEADLINES_PER_ENTRY_MAX`]; the rest
-    /// leads the next entry. Each deadline is settled before the next one fires, as if it were a
-    /// command: several that fire together need no order of their own. What they set is due later
-    /// than now, so it does not fire here.
+    /// Fires due deadlines once per entry, up to [`limits::DEADLINES_PER_ENTRY_MAX`]. The rest fire
+    /// at the start of the next entry.
+    ///
+    /// Each deadline is settled like a command before the next fires, so simultaneous deadlines
+    /// need no special ordering. Any deadlines that they set are in the future and do not fire
+    /// here.
     pub(crate) fn fire_due(&mut self) {
         if self.entry.fired || self.is_over() {
             return;
@@ -37,33 +39,33 @@ impl Centre {
         }
     }
 
-    /// Records the counters of the quarters of an hour that are over.
+    /// Records the statistics of completed 15-minute intervals.
     fn end_tally(&mut self) {
         let now = self.clocks.now;
-        // That of an island has its agents' time until it is handed back.
+        // An island keeps its agents' time in its statistics until the merge.
         if self.island.is_none() && self.tally.is_over(now) {
             let tally = core::mem::replace(&mut self.tally, Arc::new(Tally::since(now)));
             self.tallied = Some(Box::new(Arc::unwrap_or_clone(tally)));
         }
     }
 
-    /// Fires a contact's deadlines that are due but were left over: they come before a command
-    /// on it. Whether there were any.
+    /// Fires a contact's overdue deadlines, which must precede any command on it. Returns whether
+    /// any fired.
     pub(crate) fn fire_overdue(&mut self, slot: Slot<Contact>) -> bool {
         self.fire_overdue_of(Owner::Contact, slot.index())
     }
 
-    /// The same for the agent, queue or site that a command is about.
+    /// Fires the overdue deadlines of the agent, queue or site that `command` targets.
     pub(crate) fn fire_overdue_subject(&mut self, command: &Command) {
         if self.next_deadline().is_none_or(|next| next > self.clocks.now) {
-            return; // Nothing was left over.
+            return; // Nothing is overdue.
         }
         let (owner, slot) = match command.terms().subject {
             Subject::Agent(id) => (Owner::Agent, self.agents.find(id.as_str()).map(Slot::index)),
             Subject::Queue(id) => (Owner::Queue, self.queues.find(id.as_str()).map(Slot::index)),
-            // Whether a drill may begin depends on its city.
+            // Whether a drill may start depends on the site's state.
             Subject::Site(id) => (Owner::Site, self.sites.find(id.as_str()).map(Slot::index)),
-            // Contacts have theirs fired when they are looked for.
+            // A contact's deadlines are fired on lookup.
             Subject::Contact(_) | Subject::Other(_) | Subject::Centre => return,
         };
         if let Some(slot) = slot {
@@ -71,7 +73,7 @@ impl Centre {
         }
     }
 
-    /// The same for the queue that a contact comes to.
+    /// Fires the overdue deadlines of the queue that a contact is entering.
     pub(crate) fn fire_overdue_queue(&mut self, queue: &QueueId) {
         if self.next_deadline().is_none_or(|next| next > self.clocks.now) {
             return;
@@ -83,7 +85,7 @@ impl Centre {
 
     pub(crate) fn fire_overdue_of(&mut self, owner: Owner, slot: usize) -> bool {
         let mut any = false;
-        // What is gone has no deadlines.
+        // A removed owner has no deadlines, which ends the loop.
         while let Some(due) = self.timers.take_due(owner, slot as u32, self.clocks) {
             any = true;
             self.fire(due);
@@ -97,7 +99,8 @@ impl Centre {
         match due.owner {
             Owner::Contact => {
                 let slot = Slot::new(due.slot);
-                // The entry is out of the heap: whatever happens, the timers are set anew.
+                // The timer has left the heap, so mark the owner as changed to have its timers set
+                // again.
                 self.contacts.get_mut(slot);
                 if due.attended { self.contact_deadline(slot) } else { self.review_contact(slot) }
             }
@@ -126,7 +129,8 @@ impl Centre {
         }
     }
 
-    /// The wrap-up of a contact that the agent has passed on took too long, or the agent does not come back.
+    /// Handles an agent's deadline: a transferred contact's wrap-up expired, or the agent did not
+    /// reconnect.
     fn agent_deadline(&mut self, slot: Slot<Agent>) {
         let now = self.clocks.attended();
         let agent = self.agents.get(slot);
@@ -138,7 +142,7 @@ impl Centre {
         }
     }
 
-    /// A deadline that asked something of somebody.
+    /// Handles a contact's attended-time deadline.
     fn contact_deadline(&mut self, slot: Slot<Contact>) {
         if self.keep_call(slot) {
             return;
@@ -164,7 +168,8 @@ impl Centre {
                 self.end_offer(slot, with, OfferEnd::IngressLost);
                 self.strand(slot);
             }
-            // Also without its connector, which may have called the customer: another one is not to do so at once.
+            // Also applies if the connector is gone: it may have dialled the customer, so another
+            // must not do so immediately.
             Stage::Accepted { with, .. } if self.is_called_back(slot) => {
                 self.await_report(slot, with);
             }
@@ -191,8 +196,8 @@ impl Centre {
         }
     }
 
-    /// Whether the front end did not connect the contact to anybody time after time: it is as
-    /// good as gone, and agents are not to be rung for it until it claims the contact.
+    /// Returns whether the ingress has repeatedly timed out bridging this contact. The ingress is
+    /// then treated as gone, and no agent is rung until it claims the contact.
     fn is_front_end_silent(&self, slot: Slot<Contact>) -> bool {
         let past = &self.contacts.get(slot).past_offers;
         let last = past.iter().rev().take(limits::BRIDGE_TIMEOUTS_MAX);
@@ -200,12 +205,12 @@ impl Centre {
             && last.into_iter().all(|offer| offer.end == OfferEnd::BridgeTimeout)
     }
 
-    /// A waiting contact demands something else now, or a scheduled one begins to wait.
+    /// Re-evaluates a waiting contact's demand, or enqueues a scheduled contact that is due.
     pub(crate) fn review_contact(&mut self, slot: Slot<Contact>) {
         match self.contacts.get(slot).stage {
             Stage::Queued => self.wait_anew(slot),
             Stage::Scheduled { .. } => {
-                // Steps and waiting begin when its time has come.
+                // Steps and waiting time start when the contact becomes due.
                 let contact = self.contacts.get(slot);
                 let wait_deadline = self.wait_deadline(contact.queue, contact.channel);
                 let contact = self.contacts.get_mut(slot);

@@ -1,7 +1,7 @@
-//! Drills: who may begin one, and what is measured of it.
+//! Drills: preconditions and measurements.
 //!
-//! What is measured is read off the events of each command, after they have happened: nothing of the
-//! contact centre behaves otherwise because of a drill.
+//! Measurements are derived from each command's events after the fact, so a drill never changes the
+//! contact centre's behaviour.
 
 use alloc::format;
 use alloc::vec::Vec;
@@ -122,7 +122,7 @@ impl Centre {
         let found = self.find_drill(drill)?;
         match found.phase(now) {
             Phase::Failing => return Err(Rejection::DrillRunning { drill }),
-            // Said by a leader that did not know of the one before.
+            // A new leader may repeat its predecessor's command.
             Phase::Over => return Ok(Reply::Done),
             Phase::Recovering => {}
         }
@@ -133,7 +133,8 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// The cluster begins anew with one node: a drill that goes on is over, whatever it had measured.
+    /// Ends a running drill, whatever it has measured, when the cluster is recovered from a single
+    /// node.
     pub(super) fn close_drill(&mut self, node: NodeId) {
         let now = self.clocks.now;
         let Some(drill) = self.drills.last_mut().filter(|drill| drill.ended.is_none()) else {
@@ -142,7 +143,7 @@ impl Centre {
         if drill.phase(now) == Phase::Failing {
             let by = PrincipalId::new(&format!("node-{}", node.0));
             let why = Label::new("the cluster began anew");
-            // Both are proper names.
+            // Both values are always valid.
             if let (Ok(by), Ok(why)) = (by, why) {
                 drill.aborted = Some(Aborted { at: now, by, why });
                 self.events.push(Event::DrillAborted { drill: drill.id });
@@ -157,9 +158,9 @@ impl Centre {
         found.ok_or_else(|| unknown("drill", &format!("{drill}")))
     }
 
-    // -- Who may begin --------------------------------------------------------------------------------
+    // -- Preconditions ----------------------------------------------------------------------------
 
-    /// No drill while anything is out of order, or about to change.
+    /// Rejects a drill while any site is unhealthy or any node is leaving.
     fn check_all_is_well(&self) -> Result<(), Rejection> {
         let unwell = |site: &&Site| site.state != SiteState::Active || site.silent;
         if let Some(site) = self.sites.iter().filter(unwell).min_by_key(|site| site.id()) {
@@ -172,7 +173,7 @@ impl Centre {
         }
     }
 
-    /// The others can decide without the city, and take people in.
+    /// Rejects a drill unless the other sites retain quorum and can host the site's users.
     fn check_drill_is_safe(&self, slot: Slot<Site>) -> Result<(), Rejection> {
         let is_unsafe = |why| {
             let site = self.sites.get(slot).id().as_str().into();
@@ -203,8 +204,8 @@ impl Centre {
         Ok(())
     }
 
-    /// Of no queue is there more work than hands only because of the drill. One look at every agent
-    /// and contact, as for the loss itself.
+    /// Rejects a drill that would itself overload a queue. Scans every agent and contact once, as a
+    /// real site loss does.
     fn check_hands_are_left(&self, site: &SiteId) -> Result<(), Rejection> {
         let board = self.board();
         let impact = board.site_impact(site, &self.attached_only_at(site));
@@ -218,7 +219,7 @@ impl Centre {
         }
     }
 
-    /// Counters of all queues in the running interval and the one before.
+    /// Sums all queues' counters for the current and previous intervals.
     fn counted_lately(&self) -> QueueCounters {
         let mut sum = QueueCounters::default();
         for queue in self.queues.iter() {
@@ -229,9 +230,9 @@ impl Centre {
         sum
     }
 
-    // -- What is measured -----------------------------------------------------------------------------
+    // -- Measurements -----------------------------------------------------------------------------
 
-    /// What the city of a drill has handed back that it did alone meanwhile, the oldest first.
+    /// Returns the merged islands that the drill's site ran during the drill, oldest first.
     pub fn islands_of(&self, drill: &Drill) -> Vec<GivenBack> {
         let islands = self.given_back().filter(|known| drill.has_island(&known.island));
         let mut islands: Vec<_> = islands.cloned().collect();
@@ -239,7 +240,8 @@ impl Centre {
         islands
     }
 
-    /// Number of conversations in a city that served its own callers which lack the agent or the front end still.
+    /// Returns the number of conversations at an island drill's site that still lack their agent or
+    /// ingress.
     fn left_alone(&self, drill: DrillId) -> u32 {
         let drill = self.drill(drill).filter(|drill| drill.island);
         let Some(site) = drill.and_then(|drill| self.sites.find(drill.site().as_str())) else {
@@ -253,7 +255,7 @@ impl Centre {
         self.contacts.iter().filter(is_alone).count() as u32
     }
 
-    /// Counts of how waiting ended go to the part of the drill in which it did.
+    /// Applies `count` to the counters of the latest drill's current phase.
     pub(super) fn count_in_drill(&mut self, count: impl Fn(&mut QueueCounters)) {
         let now = self.clocks.now;
         let Some(drill) = self.drills.last_mut() else { return };
@@ -264,7 +266,8 @@ impl Centre {
         }
     }
 
-    /// An entry is about to be applied: how long there was none, since a moment of the failure.
+    /// Tracks the longest gap between log entries that starts in the failure phase. Called before
+    /// each entry is applied.
     pub(super) fn measure_stillness(&mut self) {
         let (now, previous) = (self.clocks.now, self.entry.previous);
         let is_failing = |drill: &&mut Drill| drill.phase(previous) == Phase::Failing;
@@ -275,7 +278,7 @@ impl Centre {
         }
     }
 
-    /// Notes what the events from there on say of the drill that goes on.
+    /// Updates the running drill's measurements from the events starting at index `from`.
     pub(super) fn measure_drill(&mut self, from: usize) {
         if self.running_drill().is_none() {
             return;
@@ -301,12 +304,12 @@ impl Centre {
                     };
                     note_first(first, now);
                     if is_failing {
-                        // It had been back for a moment only.
+                        // The site had returned only briefly.
                         facts.active = None;
                     }
                 }
                 SiteState::Returning { .. } => note_first(&mut facts.returning, now),
-                // Also before an abort is written: a city that is called back needs none.
+                // Can precede the abort entry: a recalled site returns without waiting for it.
                 SiteState::Active if !is_failing || facts.was_gone() => {
                     note_first(&mut facts.active, now);
                 }
@@ -357,13 +360,14 @@ impl Centre {
         }
     }
 
-    /// The site of an agent's last session.
+    /// Returns the site of an agent's latest session.
     fn works_at(&self, agent: &AgentId) -> Option<&SiteId> {
         let session = self.agents.by_key(agent.as_str())?.session?;
         Some(self.sites.get(session.site).id())
     }
 
-    /// Whether the last offer of a contact was taken back since a moment because its agent was gone.
+    /// Returns whether the contact's last offer was withdrawn at or after `since` because its agent
+    /// was lost.
     fn was_taken_back(&self, contact: &ContactId, since: LogTime) -> bool {
         let last = self.contacts.by_key(contact.as_str()).and_then(|c| c.past_offers.last());
         last.is_some_and(|offer| offer.end == OfferEnd::AgentLost && offer.ended >= since)

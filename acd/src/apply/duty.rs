@@ -31,7 +31,7 @@ impl Centre {
                 self.raise_alarm(alarm, text, critical)
             }
             DutyCommand::ClearAlarm { alarm } => {
-                // Another leader may have cleared it.
+                // A previous leader may already have cleared it.
                 if self.alarms.remove(&alarm).is_some() {
                     self.events.push(Event::Alarm(event::Alarm::Cleared { alarm }));
                 }
@@ -46,7 +46,7 @@ impl Centre {
             DutyCommand::SetPassword { invitation, password } => {
                 self.set_password(principal, &invitation, password)
             }
-            // For the audit trail alone.
+            // Only recorded in the audit log.
             DutyCommand::Read { .. } => Ok(Reply::Done),
             DutyCommand::Access { key, .. } => {
                 if key.is_some() && self.erasures.key().is_none() {
@@ -57,11 +57,12 @@ impl Centre {
         }
     }
 
-    /// Whether a request may change something, as far as it names an elevation.
+    /// Checks the elevation (write access) that a request names, if any.
     ///
     /// # Errors
     ///
-    /// [`Rejection::NotElevated`] if the elevation is over, or never was the principal's.
+    /// Returns [`Rejection::NotElevated`] if the elevation has expired or does not belong to the
+    /// principal.
     pub fn check_elevation(
         &self,
         principal: &PrincipalId,
@@ -79,8 +80,8 @@ impl Centre {
         Err(Rejection::NotElevated { why })
     }
 
-    /// A request as the rules have it: before there were elevations, it names none. A program that does
-    /// not know the field must come to the same state.
+    /// Drops the request's elevation below the feature level that introduced elevations, so that
+    /// binaries without the field reach the same state.
     pub(crate) fn as_the_rules_have_it(&self, request: Request) -> Request {
         let elevation = request.elevation.filter(|_| self.goes_by(RULES_OF_DUTY));
         Request { elevation, ..request }
@@ -98,7 +99,7 @@ impl Centre {
             limit("elevations of one principal", own + 1, limits::ELEVATIONS_PER_PRINCIPAL_MAX)?;
         }
         self.elevations.retain(|_, known| known.is_good(now));
-        // `Centre::inverse` has said already that it is this one.
+        // `Centre::inverse` has already predicted this number.
         let number = self.next_seq();
         let until = now.plus(duration);
         let elevation = Elevation { number, principal: principal.clone(), until };
@@ -143,8 +144,8 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Of too many alarms the latest of those goes on which nobody has to act now; if there is none such,
-    /// the one that comes is refused.
+    /// Makes room at the alarm limit. A critical alarm evicts the newest non-critical one;
+    /// otherwise the new alarm is rejected.
     fn make_room_for_alarm(&mut self, critical: bool) -> Result<(), Rejection> {
         if self.alarms.len() < limits::ALARMS_MAX {
             return Ok(());
@@ -161,8 +162,8 @@ impl Centre {
         Ok(())
     }
 
-    /// Somebody has the alarm from now on. What they say with it is their note for the next shift; whoever says nothing leaves
-    /// the note that is there.
+    /// Makes `principal` the alarm's owner. A `note` replaces the handover note; `None` keeps the
+    /// existing one.
     fn acknowledge_alarm(
         &mut self,
         id: &AlarmId,

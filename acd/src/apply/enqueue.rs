@@ -1,4 +1,4 @@
-//! Arrival: a contact is put in, turned away, or sent elsewhere.
+//! Arrival of contacts: enqueueing, rejection and overflow.
 
 use alloc::string::String;
 use alloc::sync::Arc;
@@ -27,7 +27,7 @@ use crate::way::Way;
 use super::admission::Admission;
 use super::{Outcome, unknown};
 
-/// A contact that is about to exist.
+/// Parameters for creating a contact.
 pub(crate) struct NewContact {
     pub(crate) id: ContactId,
     pub(crate) channel: Channel,
@@ -88,7 +88,7 @@ impl Centre {
             priority,
             queue,
             site,
-            // The table's own id: a hundred thousand contacts share one text.
+            // Clone the table's id so that all contacts share one string.
             ingress: own.map_or(principal, |p| &p.id).clone(),
             requirements,
             attributes: command.attributes,
@@ -99,7 +99,8 @@ impl Centre {
         let admission = if later.is_some() { Admission::Here } else { self.admit(queue, channel) };
         self.check_room_for_demand(&new)?;
 
-        // From here on it is in. It would strand when its first offer is missed if its ingress counted as gone.
+        // No rejections from here on. Mark the ingress as live, or the contact would be stranded
+        // after its first missed offer.
         self.hear(principal);
         let (slot, reply) = self.create_contact(new);
         match admission {
@@ -128,7 +129,7 @@ impl Centre {
         Ok(reply)
     }
 
-    /// The time of a callback that is wanted later than now.
+    /// Validates a callback's requested time. Returns `None` unless it is in the future.
     pub(crate) fn time_of_callback(
         &self,
         not_before: Option<LogTime>,
@@ -145,7 +146,8 @@ impl Centre {
         Ok(Some(at))
     }
 
-    /// The answer a repeat gets; an error if the id belongs to something else.
+    /// Returns the original reply if this enqueue is a retry, or an error if the id belongs to a
+    /// different contact.
     pub(crate) fn repeated_enqueue(
         &self,
         id: &ContactId,
@@ -166,7 +168,7 @@ impl Centre {
         }
     }
 
-    /// Refuses a new contact when the centre is full.
+    /// Rejects a new contact if the contact limit is reached.
     pub(crate) fn check_room_for_contact(&self) -> Result<(), Rejection> {
         if self.contacts.len() >= limits::CONTACTS_MAX {
             let max = limits::CONTACTS_MAX as u64;
@@ -175,7 +177,7 @@ impl Centre {
         Ok(())
     }
 
-    /// Refuses a demand of a new kind when there are too many kinds.
+    /// Rejects a contact that needs a new demand class if the class limit is reached.
     fn check_room_for_demand(&self, new: &NewContact) -> Result<(), Rejection> {
         if !self.matcher.is_full() {
             return Ok(());
@@ -197,12 +199,12 @@ impl Centre {
         Ok(())
     }
 
-    /// Now, as an arrival.
+    /// Returns the current time as an effective arrival time.
     pub(crate) fn arrival_now(&self) -> i64 {
         i64::try_from(self.clocks.now.0).unwrap_or(i64::MAX)
     }
 
-    /// Brings a contact into being, counted in its queue but not yet waiting in it.
+    /// Creates a contact that is counted in its queue but not yet waiting.
     pub(crate) fn create_contact(&mut self, new: NewContact) -> (Slot<Contact>, Reply) {
         if self.erasures.has_contact(&new.id) {
             Arc::make_mut(&mut self.erasures).forget_contact(&new.id);
@@ -271,8 +273,8 @@ impl Centre {
         (slot, Reply::Enqueued { seq, arrived: now })
     }
 
-    /// Names the customer of a new contact in the attribute `customer`, too, where everybody looks, if the settings have
-    /// other attributes for that. A name for which there is no room is kept beside the attributes, and only searched for.
+    /// Copies the values of the configured customer attributes into the standard `customer`
+    /// attribute. A value that does not fit is stored separately and used only for search.
     fn name_customer(&self, contact: &mut Contact) {
         let plan = self.numbers_at(Some(contact.site));
         for attribute in &self.customer_attributes {
@@ -285,7 +287,7 @@ impl Centre {
                     && whole.is_none_or(|whole| !known.contains(&whole))
             };
             let Some(name) = name.filter(is_new) else { continue };
-            // The number for a callback may come as one more attribute.
+            // Leave room for a `callback` attribute.
             let number = "0".repeat(limits::PHONE_BYTES_MAX);
             let has_room = |all: &Attributes| all.behind("callback", &number).is_ok();
             match contact.attributes.before("customer", &name).ok().filter(has_room) {
@@ -300,7 +302,7 @@ impl Centre {
         }
     }
 
-    /// A callback whose time has not come.
+    /// Schedules a callback for `until`.
     pub(crate) fn schedule(&mut self, slot: Slot<Contact>, until: LogTime) {
         let contact = self.contacts.get_mut(slot);
         contact.stage = Stage::Scheduled { until };
@@ -311,7 +313,8 @@ impl Centre {
     }
 }
 
-/// Tells a repeated enqueue from another contact with the same id.
+/// Computes the fingerprint that distinguishes a retried enqueue from a different contact with the
+/// same id.
 fn enqueue_fingerprint(principal: &PrincipalId, command: &Enqueue, out: &mut Digest) -> u64 {
     let Enqueue {
         contact: _,
@@ -347,14 +350,15 @@ fn enqueue_fingerprint(principal: &PrincipalId, command: &Enqueue, out: &mut Dig
     out.finish() as u64
 }
 
-/// The same for a contact to which the front end has added what may differ.
+/// Computes the fingerprint of an enqueue to which the ingress has added data that may differ
+/// between retries.
 fn asked_fingerprint(principal: &PrincipalId, asked_for: u64, out: &mut Digest) -> u64 {
     out.clear();
     out.str("asked for").str(principal.as_str()).u64(asked_for);
     out.finish() as u64
 }
 
-/// The same for the second contact of a consultation.
+/// Computes the fingerprint of a consultation's contact.
 pub(crate) fn consult_fingerprint(parent: &ContactId, to: &TransferTarget) -> u64 {
     let mut out = Digest::default();
     out.str("consult").str(parent.as_str());

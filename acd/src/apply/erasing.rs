@@ -1,7 +1,8 @@
-//! Erasure of customers.
+//! Erasure of customer data.
 //!
-//! Nodes delete what is recorded of them. Contacts that are not over leave nothing either: whoever waits to be called back
-//! is not called, as nobody may keep the number, and the record of a conversation that goes on names nobody.
+//! Nodes delete the customer's records. Live contacts leave no data either: pending callbacks are
+//! withdrawn because the number may not be kept, and the record of an ongoing conversation is
+//! anonymised.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -19,7 +20,7 @@ use crate::reply::Reply;
 use crate::text::{Attributes, Label};
 
 impl Centre {
-    /// Customers are to be forgotten from here back.
+    /// Erases the customers' data up to this entry.
     pub(super) fn erase(
         &mut self,
         key: u128,
@@ -44,14 +45,14 @@ impl Centre {
             erasures.add(Erasure { customer, index, recordings, contacts });
         }
         erasures.forget_recordings();
-        // Whoever names contacts names one customer.
+        // A command that lists contacts concerns a single customer.
         if let Some(customer) = customers.first() {
             contacts.iter().for_each(|contact| self.erase_live(contact, *customer));
         }
         Ok(Reply::Done)
     }
 
-    /// Erases the customer of a contact that is not over.
+    /// Erases the customer of a live contact.
     pub(super) fn erase_live(&mut self, contact: &ContactId, customer: u128) {
         let Some(slot) = self.find_contact(contact) else { return };
         self.contacts.get_mut(slot).details_mut().erased = Some(customer);
@@ -60,8 +61,8 @@ impl Centre {
         }
     }
 
-    /// Takes out of a record who the customer was, and what was written and recorded. Connectors delete the recording, also
-    /// one that they name later.
+    /// Removes the customer's identity, the notes and the recording from a record. Connectors
+    /// delete the recording, even if they report it later.
     pub(super) fn make_nameless(&mut self, record: &mut ContactRecord, customer: u128) {
         record.attributes = Attributes::default();
         record.about = Attributes::default();

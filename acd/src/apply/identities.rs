@@ -1,4 +1,4 @@
-//! Certificates of people and machines: listed, revoked.
+//! Issuing and revoking client certificates and other credentials.
 
 use alloc::format;
 use alloc::sync::Arc;
@@ -82,9 +82,9 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Refuses a way in for whoever was revoked, or is nobody.
+    /// Rejects a new credential for an unknown or revoked principal.
     pub(super) fn check_may_come_in(&self, principal: &PrincipalId) -> Result<(), Rejection> {
-        // A name that was mistyped would let in somebody who may do nothing.
+        // A mistyped name would admit a user without any permissions.
         if self.lasting_roles_of(principal).is_empty() {
             return Err(unknown("principal", principal.as_str()));
         }
@@ -119,7 +119,7 @@ impl Centre {
         }
         let mut holder = self.holder_or_new(principal);
         holder.certificates.retain(|known| {
-            // Clocks differ: one that has just expired may still be in use somewhere.
+            // Allow for clock skew: a certificate that has just expired may still be in use.
             known.expires.plus(limits::CERTIFICATE_KEPT) > now
         });
         if instead {
@@ -159,7 +159,7 @@ impl Centre {
         expected: Option<Revision>,
     ) -> Outcome {
         let known = self.holder(principal);
-        // A name that was mistyped must not look revoked.
+        // Revoking a mistyped name must not appear to succeed.
         if known.is_none() && self.roles_of(principal).is_empty() {
             return Err(unknown("principal", principal.as_str()));
         }
@@ -176,7 +176,7 @@ impl Centre {
                 let listed = holder.certificates.len();
                 holder.certificates.retain(|known| known.serial != serial);
                 match &mut holder.unlisted {
-                    // From here on it is one that is not listed.
+                    // The certificate is now unlisted, so it needs an explicit revocation entry.
                     Some(unlisted) if !unlisted.revoked.contains(&serial) => {
                         let max = limits::REVOKED_PER_HOLDER_MAX;
                         limit(
@@ -203,13 +203,14 @@ impl Centre {
         }
         let revised = self.put_holder(holder)?;
         if serial.is_none() {
-            // A key that was stolen must not be good again with the next certificate.
+            // A stolen key must not become valid again with the next certificate.
             self.drop_ways_in(principal);
         }
         Ok(revised)
     }
 
-    /// Nobody comes in any more as a principal who has no role left, because the name may be given to somebody else.
+    /// Invalidates the credentials of a principal that has no roles left, because the name may be
+    /// reused.
     pub(super) fn forget_if_nobody(&mut self, principal: &PrincipalId) {
         if !self.lasting_roles_of(principal).is_empty() {
             return;
@@ -220,11 +221,12 @@ impl Centre {
         }
     }
 
-    /// The same for the certificates of all whose names nobody has: earlier rules left them listed when somebody was removed.
+    /// Invalidates the certificates of all removed principals, which earlier feature levels left
+    /// listed.
     pub(super) fn forget_nobodies(&mut self) {
         let now = self.certificates_now();
         let is_nobody = |id: &&PrincipalId| {
-            // The provider may name whoever has no role by hand.
+            // The IdP may vouch for a principal that has no manually assigned role.
             self.lasting_roles_of(id).is_empty() && self.voucher(id, now).is_none()
         };
         let names = self.holders.iter().map(|holder| &holder.id).filter(is_nobody);
@@ -237,23 +239,25 @@ impl Centre {
         }
     }
 
-    /// Leaves the next one of this name no certificate that was signed until now. Whether one may have been good.
+    /// Invalidates all certificates signed so far, so that a future principal of this name inherits
+    /// none. Returns whether any may have been valid.
     fn end_certificates(&mut self, principal: &PrincipalId) -> bool {
         let before = self.holder_or_new(principal);
-        // The provider's groups may still let in whoever was revoked.
+        // IdP groups could otherwise readmit a revoked principal.
         let barred = before.is_revoked();
         let since = self.signed_until_now();
         let unlisted = Some(Unlisted { revoked: Vec::new(), barred });
         let after = Holder { certificates: Vec::new(), unlisted, since, ..before.clone() };
         let were_any = takes_away(&before, &after);
         if after != before {
-            // There is room, unless certificates are listed of more names than there can be people.
+            // Fails only if there are more certificate subjects than there can be users.
             drop(self.store_holder(after));
         }
         were_any
     }
 
-    /// Nobody comes in as this principal by a key, a password or a session any more. Whether somebody could.
+    /// Removes a principal's keys, password, sessions and IdP assertion. Returns whether it had any
+    /// keys, password or sessions.
     fn drop_ways_in(&mut self, principal: &PrincipalId) -> bool {
         let had_sessions = self.end_sessions(|session| session.principal == *principal);
         let had_password = self.drop_password(principal);
@@ -278,7 +282,7 @@ impl Centre {
         })
     }
 
-    /// Replaces what is known of somebody's certificates, if it has changed.
+    /// Stores a certificate subject and emits an event, if anything changed.
     fn put_holder(&mut self, holder: Holder) -> Outcome {
         let before = self.holder_or_new(&holder.id);
         if holder == before {
@@ -290,7 +294,7 @@ impl Centre {
         Ok(Reply::Revised { revision })
     }
 
-    /// Stores what is known of somebody's certificates now.
+    /// Stores a certificate subject and returns its new revision.
     fn store_holder(&mut self, mut holder: Holder) -> Result<Revision, Rejection> {
         holder.revision.0 += 1;
         let revision = holder.revision;
@@ -306,7 +310,8 @@ impl Centre {
         Ok(revision)
     }
 
-    /// Forgets that somebody was removed, of all whose names nobody has: most likely the certificates have expired.
+    /// Evicts the subject that was removed longest ago and whose name is unused. Its certificates
+    /// have most likely expired.
     fn forget_first_removed(&mut self) {
         let removed = self.holders.slots().filter_map(|slot| {
             let holder = self.holders.get(slot);
@@ -318,7 +323,7 @@ impl Centre {
         }
     }
 
-    /// Whether somebody other than this one is admin and can act as such.
+    /// Returns whether a principal other than `but` is an admin with usable credentials.
     pub(crate) fn has_another_admin(&self, but: &PrincipalId) -> bool {
         let admin = Roles::of(&[Role::Admin]);
         let now = self.certificates_now();
@@ -329,13 +334,13 @@ impl Centre {
         })
     }
 
-    /// Now, for certificates: they are valid in the time of the world, which log time is, unless
-    /// clients own it. Then none ever expires here.
+    /// Returns the current time for certificate validity. Log time is wall time except in a replay,
+    /// where certificates never expire.
     pub(crate) fn certificates_now(&self) -> LogTime {
         if self.replay { LogTime::default() } else { self.clocks.now }
     }
 
-    /// The end of the time in which what exists now was signed.
+    /// Returns an upper bound on the signing time of all existing certificates.
     fn signed_until_now(&self) -> LogTime {
         match self.clocks.now {
             _ if self.replay => WHENEVER,
@@ -346,7 +351,7 @@ impl Centre {
     }
 }
 
-/// Whether a certificate that was good is so no more.
+/// Returns whether the change invalidates a previously valid certificate.
 fn takes_away(before: &Holder, after: &Holder) -> bool {
     let others = match (&before.unlisted, &after.unlisted) {
         (Some(but), Some(now_but)) => {
@@ -359,7 +364,7 @@ fn takes_away(before: &Holder, after: &Holder) -> bool {
     others || before.certificates.iter().any(|certificate| !after.admits(certificate.serial))
 }
 
-/// Nodes get their certificates in another way.
+/// Rejects node principals, whose certificates are issued separately.
 fn check_person(principal: &PrincipalId) -> Result<(), Rejection> {
     match principal.as_str().starts_with("node-") {
         true => Err(Rejection::NodeIdentity { name: principal.as_str().into() }),

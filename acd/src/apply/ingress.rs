@@ -1,5 +1,5 @@
-//! Reports of front ends: customers come, leave, want to be called back; streams open and break; live
-//! contacts are claimed again.
+//! Ingress commands: arrivals, hang-ups, callback requests, stream attachment and reclaiming of
+//! live contacts.
 
 use alloc::sync::Arc;
 use alloc::vec::Vec;
@@ -79,7 +79,7 @@ impl Centre {
             return if closed { Ok(Reply::Done) } else { Err(unknown("contact", id.as_str())) };
         };
         if self.is_called_by_another(slot, principal) {
-            return Ok(Reply::Done); // That one makes the call meanwhile.
+            return Ok(Reply::Done); // Another connector has taken over the call.
         }
         self.backdate(slot, None);
         let contact = self.contacts.get(slot);
@@ -95,9 +95,9 @@ impl Centre {
             self.end_call(slot, with, None);
             return Ok(Reply::Done);
         }
-        // The end of the call in which they asked to be called back, or were told that they would be.
+        // This ends the call in which the callback was requested or announced.
         if contact.waits_as() == Channel::Callback && contact.callback().had_called {
-            // Or that of the call back to them, if it is being made.
+            // Or it ends the callback attempt in progress.
             if let Stage::Accepted { .. } = contact.stage {
                 self.contacts.get_mut(slot).callback_mut().hung_up = true;
             }
@@ -121,7 +121,7 @@ impl Centre {
         if channel == Channel::Callback
             || contact.channel == Channel::Callback && contact.stage.is_live()
         {
-            return Ok(Reply::Done); // A repeat.
+            return Ok(Reply::Done); // A retry.
         }
         if !self.may_be_called_back(slot) {
             let queue = self.queues.get(contact.queue).id();
@@ -142,8 +142,8 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Takes a contact from wherever it is before it was answered and makes it a callback; the
-    /// caller says how it goes on.
+    /// Removes an unanswered contact from its queue or offer and converts it to a callback. The
+    /// caller must then schedule or requeue it.
     pub(crate) fn make_callback(&mut self, slot: Slot<Contact>, cause: Option<OverflowCause>) {
         self.keep_no_longer(slot);
         match self.contacts.get(slot).stage {
@@ -166,8 +166,8 @@ impl Centre {
             if !self.goes_by(3) {
                 return Err(self.closed_or_unknown(id));
             }
-            // A front end that was cut off tells it when it is back. It goes to the records, unless the customer was erased
-            // meanwhile: then it is deleted.
+            // A partitioned ingress reports the recording on reconnecting. It goes to the records,
+            // or is deleted if the customer has since been erased.
             let erased = self.erasures.customers_of(id);
             if !erased.is_empty() {
                 let erasures = Arc::make_mut(&mut self.erasures);
@@ -182,15 +182,16 @@ impl Centre {
             return Ok(Reply::Done);
         };
         if self.is_called_by_another(slot, principal) {
-            return Ok(Reply::Done); // Of a call before: that one records the conversation there is.
+            // Belongs to an earlier call; another connector records the current one.
+            return Ok(Reply::Done);
         }
         self.contacts.get_mut(slot).details_mut().recording = Some(reference.clone());
         self.tell_contact(slot, ContactEvent::RecordingSet { reference });
         Ok(Reply::Done)
     }
 
-    /// Opinions come when they come, also long after the contact is forgotten here: they go to the
-    /// records ([`crate::record::of_entry`]).
+    /// Records a CSAT score. Scores can arrive long after the contact has left the state, so they
+    /// go to the records ([`crate::record::of_entry`]).
     fn record_csat(&mut self, principal: &PrincipalId, contact: ContactId, score: u8) -> Outcome {
         if score > 100 {
             let value = u64::from(score);
@@ -204,7 +205,7 @@ impl Centre {
 
     // -- Streams ------------------------------------------------------------------------------------
 
-    /// An ingress speaks for itself, its node and a gateway for others.
+    /// Checks that `principal` may report on the stream: the ingress itself, a node or a gateway.
     fn check_stream(
         &self,
         principal: &PrincipalId,
@@ -241,7 +242,8 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// A stream is gone. With the last one the ingress's live contacts lose their media.
+    /// Removes an ingress stream. When the last one is gone, the ingress's live contacts lose their
+    /// media.
     pub(crate) fn lose_stream(&mut self, ingress: &PrincipalId, node: NodeId) {
         let Some(nodes) = self.ingresses.get_mut(ingress) else {
             return;
@@ -256,7 +258,7 @@ impl Centre {
             return;
         }
         if self.principals.find(ingress.as_str()).is_none() {
-            self.ingresses.remove(ingress); // Nobody will come back under this name.
+            self.ingresses.remove(ingress); // The principal was deleted, so it cannot reconnect.
         }
         let mut contacts: Vec<Slot<Contact>> = self.contacts.slots().collect();
         contacts.retain(|slot| {
@@ -266,7 +268,8 @@ impl Centre {
         contacts.sort_unstable_by_key(|slot| self.contacts.get(*slot).seq);
         for slot in contacts {
             match self.contacts.get(slot).stage {
-                // It has until its own deadline to come back: perhaps they talk already.
+                // The call may already be connected, so the ingress has until the connect deadline
+                // to return.
                 Stage::Accepted { .. } if self.goes_by(3) => {}
                 Stage::Queued => {
                     self.stop_waiting(slot);
@@ -282,8 +285,10 @@ impl Centre {
         }
     }
 
-    /// A contact that is not in its place keeps it, but cannot be offered. Who is to be called back does not
-    /// lose the wish by it, however long there is nobody to make the call; and another connector may make it.
+    /// Strands a dequeued contact: it keeps its queue position but is not offered.
+    ///
+    /// A callback survives however long its ingress is away, and another connector may take it
+    /// over.
     pub(crate) fn strand(&mut self, slot: Slot<Contact>) {
         let contact = self.contacts.get(slot);
         let deadline = match contact.waits_as() {
@@ -296,8 +301,11 @@ impl Centre {
         self.tell_contact(slot, ContactEvent::Stranded { deadline });
     }
 
-    /// A conversation whose agent or ingress is gone goes on for a while. An ingress that carries it and is there says
-    /// itself when it is over: nobody is cut off because a desktop is.
+    /// Marks a conversation whose agent or ingress is gone as an orphan, which continues for a
+    /// limited time.
+    ///
+    /// If a live ingress carries the call, the deadline is not shortened: the ingress reports the
+    /// end, and a lost desktop must not drop the call.
     pub(crate) fn orphan(&mut self, slot: Slot<Contact>) {
         let sooner = self.attended_in(self.settings.orphan_after);
         let (is_carried, is_renewed) = (self.is_carried(slot), self.goes_by(3));
@@ -307,7 +315,7 @@ impl Centre {
             return;
         };
         let next = if is_carried { *deadline } else { sooner.min(*deadline) };
-        // Its ingress may be gone after its agent.
+        // The ingress may be lost after the agent.
         if contact.orphaned && (!is_renewed || next == *deadline) {
             return;
         }
@@ -317,13 +325,13 @@ impl Centre {
         }
     }
 
-    /// Whether an ingress that is there carries the conversation.
+    /// Returns whether a live ingress carries the conversation.
     fn is_carried(&self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get(slot);
         self.goes_by(3) && contact.channel.needs_bridging() && !self.is_gone(&contact.ingress)
     }
 
-    /// The ingress of an orphan is there again, and its agent is not.
+    /// Extends the deadline of an orphan whose ingress has returned but whose agent has not.
     fn carry_on(&mut self, slot: Slot<Contact>, renewed: AttendedTime) {
         let sooner = self.attended_in(self.settings.orphan_after);
         if !self.is_carried(slot) {
@@ -338,7 +346,7 @@ impl Centre {
         }
     }
 
-    /// Agent and ingress are there again.
+    /// Restores an orphaned conversation once its agent and ingress are both back.
     pub(crate) fn adopt(&mut self, slot: Slot<Contact>) {
         let contact = self.contacts.get(slot);
         let Some(with) = contact.stage.engagement().filter(|_| contact.orphaned) else {
@@ -363,8 +371,8 @@ impl Centre {
         self.tell_contact(slot, ContactEvent::Adopted);
     }
 
-    /// Each contact that the ingress still has gets a verdict; stranded ones wait again, unless customer and agent
-    /// talk.
+    /// Returns a verdict for each contact that the ingress still holds. Stranded contacts are
+    /// requeued unless the customer is already talking to an agent.
     fn reattach(&mut self, principal: &PrincipalId, held: &[HeldContact]) -> Outcome {
         if held.len() > limits::REATTACH_CONTACTS_MAX {
             let max = limits::REATTACH_CONTACTS_MAX as u64;
@@ -377,7 +385,7 @@ impl Centre {
         Ok(Reply::Verdicts(verdicts))
     }
 
-    /// An ingress that talks is not gone, whatever its streams do.
+    /// Marks an ingress as live because it sent a command, regardless of its streams.
     pub(crate) fn hear(&mut self, ingress: &PrincipalId) {
         self.note_front_end(ingress);
         if self.is_gone(ingress) {
@@ -396,7 +404,7 @@ impl Centre {
             Err(_) => return Verdict::NotYours,
             Ok(None) if self.closed.find(id).is_some() => return Verdict::Closed,
             Ok(None) => return Verdict::Unknown,
-            // That one makes the call meanwhile.
+            // Another connector has taken over the call.
             Ok(Some(slot)) if self.is_of_another_connector(slot, principal) => {
                 return match self.close_if_reached(slot, token) {
                     true => Verdict::Closed,
@@ -405,7 +413,7 @@ impl Centre {
             }
             Ok(Some(slot)) => slot,
         };
-        // Whoever claims it is there, whether a stream was reported or not.
+        // A claim proves that the ingress is live, even if no stream was reported.
         let ingress = self.contacts.get(slot).ingress.clone();
         self.hear(&ingress);
         if self.contacts.try_get(slot).is_none() || self.close_if_reached(slot, token) {
@@ -416,7 +424,7 @@ impl Centre {
             return Verdict::Closed;
         }
         match self.contacts.get(slot).stage {
-            // Nobody else is to be offered the customer.
+            // The customer must not be offered to another agent.
             Stage::Stranded { .. } if self.is_talk_unheard(slot, token) => {
                 self.close_unanswered(slot, Ending::Orphaned);
                 Verdict::Closed
@@ -424,7 +432,7 @@ impl Centre {
             Stage::Stranded { .. } => {
                 self.tell_contact(slot, ContactEvent::Resumed);
                 self.return_to_queue(slot);
-                // It may have waited for too long meanwhile.
+                // Its maximum wait may have expired in the meantime.
                 if self.contacts.find(id.as_str()).is_some() {
                     Verdict::Waiting
                 } else {
@@ -439,8 +447,8 @@ impl Centre {
         }
     }
 
-    /// Closes a callback whose customer an agent has reached, although the cluster heard nothing of it: whoever was offered
-    /// it since is not to call them again. False: nobody has.
+    /// Closes a callback whose customer was reached without the cluster's knowledge, so that they
+    /// are not called again. Returns whether it did so.
     fn close_if_reached(&mut self, slot: Slot<Contact>, token: Option<OfferToken>) -> bool {
         let is_reached = self.is_called_back(slot) && self.is_talk_unheard(slot, token);
         if is_reached {
@@ -449,9 +457,10 @@ impl Centre {
         is_reached
     }
 
-    /// Whether customer and agent talk by an offer that is over: the time to connect them ended, or the agent's
-    /// session did, while the ingress was away and could not say that it had connected them. Whoever was passed on
-    /// since does wait.
+    /// Returns whether customer and agent are talking under an offer that has ended.
+    ///
+    /// This happens if the connect timeout or the agent's session expired while the ingress could
+    /// not report the bridge. A contact that has been transferred since is really waiting.
     fn is_talk_unheard(&self, slot: Slot<Contact>, token: Option<OfferToken>) -> bool {
         use OfferEnd as E;
         let past = self.contacts.get(slot).past_offers.iter().rev();

@@ -1,4 +1,4 @@
-//! The command that takes an administrative command back, for the audit trail.
+//! Computes the undo command of an administrative action, for the audit log.
 
 use super::without_secrets;
 use crate::agent::Presence;
@@ -13,8 +13,8 @@ use crate::time::Millis;
 use crate::timetable::rules_of;
 
 impl Centre {
-    /// The command that takes this one back if it succeeds now; none: nothing can, or it is not an act of
-    /// administration.
+    /// Returns the command that would undo `command` if it succeeded now, or `None` if it is
+    /// irreversible or not administrative.
     pub(crate) fn inverse(&self, command: &Command) -> Option<Command> {
         if self.goes_by(Put::SINCE)
             && let Some(object) = self.deleted_by(command)
@@ -22,9 +22,10 @@ impl Centre {
             return Some(Put { rules: self.version, object, expected: None }.into());
         }
         match command {
-            // What is revoked is not made good again: a new one is issued.
+            // A revocation is never undone; a new credential is issued instead.
             Command::Cluster(_) | Command::Work(_) | Command::Identity(_) => None,
-            // Aborting a drill takes a number that is not given yet; and what was measured stays.
+            // Aborting needs the drill id, which is not assigned yet, and would not undo the
+            // measurements.
             Command::Drill(_) => None,
             Command::Contact(ContactCommand::Move { contact, .. }) => {
                 let queue = self.contacts.by_key(contact.as_str())?.queue;
@@ -32,7 +33,7 @@ impl Centre {
                 Some(ContactCommand::Move { contact: contact.clone(), to }.into())
             }
             Command::Contact(_) => None,
-            // Whoever was not ready for another reason is not made ready.
+            // An agent who was already not ready must not be made ready.
             Command::Agent(AgentCommand::SetNotReady { agent, .. }) => {
                 let found = self.agents.by_key(agent.as_str())?;
                 let was_ready = found.presence == Presence::Ready && found.pending.is_none();
@@ -45,7 +46,8 @@ impl Centre {
         }
     }
 
-    /// The command that would make what this one changes, where its inverse does not tell that. Nothing is taken back by it.
+    /// Returns a command that describes the state before `command`, for cases in which the inverse
+    /// does not. It is informational and is not used for undo.
     pub(crate) fn before(&self, command: &Command) -> Option<Command> {
         use ConfigCommand as C;
         let webhook = |id| {
@@ -73,7 +75,7 @@ impl Centre {
         Some(without_secrets(before?.into(), self.version))
     }
 
-    /// The object that a command deletes.
+    /// Returns the object that `command` deletes.
     pub(super) fn deleted_by(&self, command: &Command) -> Option<Object> {
         use ConfigCommand as C;
         Some(match command {
@@ -86,7 +88,7 @@ impl Centre {
             Command::Config(C::DeleteCalendar { calendar, .. }) => {
                 self.calendars.by_key(calendar.as_str())?.whole(&self.timetables).into()
             }
-            // What was handed over to a successor does not come back by itself.
+            // Whatever moved to a successor queue is not restored.
             Command::Config(C::DeleteQueue { queue, .. }) => {
                 self.queues.by_key(queue.as_str())?.whole().into()
             }
@@ -105,18 +107,18 @@ impl Centre {
 
     fn inverse_of_duty(&self, command: &DutyCommand) -> Option<DutyCommand> {
         match command {
-            // The next number is the elevation's: it draws one, and nothing else does before it.
+            // The elevation will draw the next sequence number; nothing else draws one first.
             DutyCommand::Elevate { .. } => {
                 Some(DutyCommand::StepDown { elevation: Seq(self.last_seq.0 + 1) })
             }
             DutyCommand::ShelveAlarm { alarm, .. } => {
                 let until = self.alarms.get(alarm)?.shelved_until;
                 let rest = until.map_or(Millis::ZERO, |until| until.since(self.clocks.now));
-                // What is left of less than the shortest time is not worth it.
+                // Drop a remainder shorter than the minimum shelving time.
                 let duration = if rest < limits::SHELVED_MIN { Millis::ZERO } else { rest };
                 Some(DutyCommand::ShelveAlarm { alarm: alarm.clone(), duration })
             }
-            // What somebody knows they know; and what was stepped down from is asked for anew.
+            // Acknowledgements cannot be undone, and a dropped elevation must be requested again.
             DutyCommand::AcknowledgeAlarm { .. }
             | DutyCommand::StepDown { .. }
             | DutyCommand::SignIn { .. }
@@ -152,7 +154,7 @@ impl Centre {
             SiteCommand::RetireNode { node, .. } if self.goes_by(2) => {
                 SiteCommand::KeepNode { node: *node, expected }
             }
-            // The state does not know where a founder was.
+            // The state has no address for a bootstrap node.
             SiteCommand::MoveNode { node, .. } => {
                 let address = self.nodes.get(node)?.address()?.clone();
                 SiteCommand::MoveNode { node: *node, address, expected }
@@ -219,7 +221,8 @@ impl Centre {
                 match (duration, &old.moved) {
                     (Some(_), None) => C::EndMove { agent: agent.clone(), expected },
                     (Some(_), Some(_)) => self.moved_again(agent)?,
-                    // It takes away two things; one command cannot give both back.
+                    // Changes both the roster and the temporary move; one command cannot restore
+                    // both.
                     (None, Some(_)) => return None,
                     (None, None) => C::MoveAgent {
                         agent: agent.clone(),
@@ -247,7 +250,7 @@ impl Centre {
             }
             C::DeletePrincipal { principal, .. } => {
                 let old = self.principals.by_key(principal.as_str())?;
-                // One command gives back either the roles or their limit.
+                // One command cannot restore both the roles and the scope.
                 if old.scope.is_some() {
                     return None;
                 }
@@ -304,7 +307,7 @@ impl Centre {
             C::PutWebhook { config, .. } if !self.webhooks.contains_key(&config.id) => {
                 C::DeleteWebhook { webhook: config.id.clone(), expected }
             }
-            // The audit trail has neither its secret nor its whole URL.
+            // The audit log holds neither the secret nor the full URL.
             C::PutWebhook { .. } | C::DeleteWebhook { .. } | C::ReportWebhook { .. } => {
                 return None;
             }
@@ -312,7 +315,7 @@ impl Centre {
         Some(inverse.into())
     }
 
-    /// The temporary move that an agent is on, for the rest of its time.
+    /// Returns the command that restores an agent's temporary move for its remaining duration.
     fn moved_again(&self, agent: &AgentId) -> Option<ConfigCommand> {
         let moved = self.agents.by_key(agent.as_str())?.moved.as_deref()?;
         let rest = moved.until.since(self.clocks.now);

@@ -1,5 +1,5 @@
-//! The beginning and the end of an island: what a cut-off city takes along of the state of its cluster, what it does with it, and
-//! how it stops.
+//! Island mode: the state that a partitioned site keeps, the commands that it accepts, and how it
+//! ends.
 
 use alloc::vec::Vec;
 
@@ -22,21 +22,23 @@ use crate::site::{NodeRole, Site};
 use crate::table::Slot;
 
 impl Centre {
-    // -- What it does -------------------------------------------------------------------------------
+    // -- Operation --------------------------------------------------------------------------------
 
-    /// Whether this is the state of an island that takes nothing more. Nothing is due there, and nothing is forgotten.
+    /// Returns whether this is the state of an island that has ended. No deadlines fire in it and
+    /// nothing expires.
     pub(crate) fn is_over(&self) -> bool {
         self.island.as_ref().is_some_and(|own| own.over.is_some())
     }
 
-    /// The answer of an island that is over, whose state stays as it is; none: this is none, or another one begins from here.
+    /// Returns the reply of an ended island, whose state is frozen. Returns `None` if this is not
+    /// an ended island or the command starts a new one.
     pub(super) fn last_answer(&self, command: &Command) -> Option<Outcome> {
         use ClusterCommand as L;
         let own = self.island.as_ref().filter(|own| own.over.is_some())?;
         Some(match command {
             Command::Cluster(L::Isolated { .. }) => return None,
             Command::Cluster(L::EndIsland { .. }) => Ok(Reply::Done),
-            // Its node may still look after it.
+            // The island's node may still send housekeeping commands.
             Command::Cluster(L::Tick | L::TermStarted { .. } | L::SetTime { .. }) => {
                 Ok(self.time())
             }
@@ -44,7 +46,7 @@ impl Centre {
         })
     }
 
-    /// Refuses a new contact that is no call of the island's own.
+    /// On an island, rejects any new contact other than a call from the site's own connectors.
     pub(super) fn check_arrival(
         &self,
         principal: &PrincipalId,
@@ -61,7 +63,8 @@ impl Centre {
         }
     }
 
-    /// Refuses what an island leaves to the cluster: all administration but for that of agents and calls.
+    /// On an island, rejects commands reserved for the cluster: all administration except that of
+    /// agents and calls.
     pub(super) fn check_island(&self, command: &Command) -> Result<(), Rejection> {
         use ClusterCommand as L;
         use SiteCommand as S;
@@ -95,9 +98,10 @@ impl Centre {
         }
     }
 
-    // -- Its beginning ------------------------------------------------------------------------------
+    // -- Start ------------------------------------------------------------------------------------
 
-    /// A city that is cut off begins to serve its own callers, as the first entry behind the state of the cluster.
+    /// Starts island mode at a partitioned site. Applied as the first entry after the cluster's
+    /// last state.
     pub(super) fn begin_island(&mut self, epoch: u64, node: NodeId) -> Outcome {
         if self.island.as_ref().is_some_and(|own| own.island.epoch == epoch) {
             return Ok(Reply::Done);
@@ -110,10 +114,10 @@ impl Centre {
             return Err(Rejection::WrongSiteState { site, state });
         }
         let (site, began) = (at.id().clone(), self.clocks.now);
-        // The line was cut again before the island was handed back that was here.
+        // The site may have been partitioned again before its previous island was merged.
         let before = self.island.take();
         let since = before.as_ref().and_then(|own| own.over).unwrap_or(self.entry.previous);
-        // Nobody could be heard since.
+        // No commands could be received in that time.
         self.clocks.gaps.0 = self.clocks.gaps.0.saturating_add(began.since(since).0);
         let index = match before {
             Some(own) => own.island.index,
@@ -126,7 +130,7 @@ impl Centre {
             self.last_seq = before_first(self.last_seq, node);
         }
         if !mutated!(self, IslandTally) {
-            // The cluster counts what was before.
+            // The cluster counts everything before this point.
             self.tally = Tally::since(began).into();
             let agents: Vec<_> = self.agents.slots().collect();
             for agent in agents {
@@ -139,11 +143,11 @@ impl Centre {
         self.leave_agents(city);
         self.be_alone(city, node);
         self.recovery = Some(Recovery { epoch, at: began, known: Seq(0) });
-        // What is due fires at the end of the entry, when what was left behind has no deadlines any more.
+        // Deadlines fire at the end of the entry, once those of the discarded state are gone.
         Ok(Reply::Done)
     }
 
-    /// Forgets what only the cluster goes on with.
+    /// Discards the state that only the cluster continues.
     fn leave_to_cluster(&mut self) {
         self.drills.clear();
         self.tokens.clear();
@@ -154,8 +158,8 @@ impl Centre {
         invitations.into_iter().for_each(|slot| drop(self.invitations.remove(slot)));
     }
 
-    /// Agents whose phones are in the city work there, also if their sessions are at another city's node: they stay there once
-    /// the node here has been restarted.
+    /// Moves the sessions of agents whose phones are at this site to its node. Such sessions stay
+    /// on another site's node after the local node has been restarted.
     fn bring_home(&mut self, city: Slot<Site>, node: NodeId) {
         let here = self.sites.get(city).id();
         let is_astray = |slot: &Slot<Agent>| {
@@ -191,8 +195,8 @@ impl Centre {
         others.into_iter().for_each(|slot| drop(self.take_out(slot)));
     }
 
-    /// Whether the connector of a city has a contact on the line, or is about to. Of the contacts with remote agents,
-    /// the island takes only customers.
+    /// Returns whether the site's connector has the contact on a call or is about to. Of the
+    /// contacts with remote agents, the island keeps only customers.
     fn is_call_of(&self, city: Slot<Site>, contact: &Contact) -> bool {
         let is_called = matches!(contact.stage, Stage::Accepted { .. });
         let is_on_line = contact.channel.medium() == Medium::Voice
@@ -205,7 +209,7 @@ impl Centre {
                     && !matches!(contact.stage, Stage::WrapUp { .. }))
     }
 
-    /// Agents who work elsewhere do so without this city.
+    /// Takes agents at other sites offline on the island.
     fn leave_agents(&mut self, city: Slot<Site>) {
         let is_elsewhere = |slot: &Slot<Agent>| {
             self.agents.get(*slot).session.is_some_and(|session| session.site != city)
@@ -237,7 +241,7 @@ impl Centre {
         }
     }
 
-    /// The node is the only one. Whoever was connected with it or others connects anew.
+    /// Makes `node` the only member. All clients must reconnect.
     fn be_alone(&mut self, city: Slot<Site>, node: NodeId) {
         let sites: Vec<_> = self.sites.slots().collect();
         for slot in sites {
@@ -265,8 +269,8 @@ impl Centre {
         self.members_revision.0 += 1;
     }
 
-    /// A front end is there: this island has its calls from now on. Until then another one of the city may have had them, which
-    /// counts the time of their agents.
+    /// Records that this island carries the ingress's calls from now on. Until now another island
+    /// at the site may have carried them and counted their agents' time.
     pub(super) fn note_front_end(&mut self, front_end: &PrincipalId) {
         if self.has_calls_of(front_end) {
             return;
@@ -282,10 +286,10 @@ impl Centre {
         }
     }
 
-    // -- Its end ------------------------------------------------------------------------------------
+    // -- End --------------------------------------------------------------------------------------
 
-    /// The island takes nothing more. All lose their connections, as they do when a node is lost: what goes on is handed back
-    /// like that.
+    /// Ends the island. All connections are dropped as on a node loss, and ongoing work is merged
+    /// in that state.
     pub(super) fn end_island(&mut self, principal: &PrincipalId, city: &SiteId) -> Outcome {
         if self.island.as_ref().is_none_or(|own| own.island.site != *city) {
             return Err(unknown("island", city.as_str()));

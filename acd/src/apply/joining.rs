@@ -1,4 +1,4 @@
-//! Joining: tokens, and the nodes that redeem them.
+//! Join tokens and their redemption by new nodes.
 
 use crate::centre::Centre;
 use crate::config::{SiteConfig, WholeSite};
@@ -19,7 +19,7 @@ use super::{Outcome, unknown};
 pub(super) struct Joiner {
     /// The first 16 bytes of the SHA-256 of its public key.
     pub key: u128,
-    /// Random number of its disk, new each time the disk is set up.
+    /// Random id of its disk, regenerated each time the disk is initialised.
     pub incarnation: u128,
     /// `host:port` at which other nodes reach it.
     pub address: Address,
@@ -83,7 +83,7 @@ impl Centre {
         Ok(Reply::TokenIssued { token: id, expires })
     }
 
-    /// Those that ended long ago, and, of too many, those that were issued first.
+    /// Removes tokens that ended long ago, then the oldest ended tokens beyond the limit.
     fn forget_tokens(&mut self) {
         let now = self.clocks.now;
         self.tokens.retain(|_, IssuedToken { token, .. }| {
@@ -110,7 +110,7 @@ impl Centre {
                 Ok(Reply::Done)
             }
             Some(TokenEnd::Revoked { .. }) => Ok(Reply::Done),
-            // Whoever revokes it because it leaked must know.
+            // An operator revoking a leaked token must learn that it was used.
             Some(TokenEnd::Used { node, .. }) => Err(Rejection::TokenUsed { node }),
         }
     }
@@ -120,7 +120,7 @@ impl Centre {
         let token = self.tokens().find(|token| token.hash == hash);
         let token = token.ok_or(Rejection::TokenUnknown)?;
         if let Some(node) = token.may_redeem(key, incarnation, self.clocks.now)? {
-            // Its number is not given twice, not even to itself.
+            // A node id is never reused, not even for the same node.
             return match self.nodes.contains_key(&node) {
                 true => Ok(Reply::NodeAdded { node }),
                 false => Err(Rejection::TokenUsed { node }),
@@ -153,14 +153,16 @@ impl Centre {
         Ok(Reply::NodeAdded { node })
     }
 
-    /// The node that others find at this address, if it is not on its way out.
+    /// Returns the node at `address`, unless it is leaving.
     pub(super) fn node_at(&self, address: &Address) -> Option<NodeId> {
         let is_there = |node: &&Node| !node.leaving && node.address() == Some(address);
         self.nodes.values().find(is_there).map(|node| node.id)
     }
 
-    /// The site of a node that joins. A city comes with its first node; where only a witness is,
-    /// nobody leads if there is another choice. Any other city serves alone if those that are there do.
+    /// Returns the site of a joining node, creating the site if needed.
+    ///
+    /// A new witness site gets the lowest leader priority. Any other new site enables island mode
+    /// if an existing site does.
     pub(super) fn site_to_join(
         &mut self,
         id: SiteId,
@@ -169,7 +171,7 @@ impl Centre {
         if let Ok(slot) = self.find_site(&id) {
             return Ok(slot);
         }
-        // A slug is a label.
+        // Every slug is a valid label.
         let mut config = SiteConfig::new(id.clone(), Label::new(id.as_str())?);
         if role == NodeRole::Witness {
             config.leader_priority = 0;

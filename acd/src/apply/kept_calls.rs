@@ -1,5 +1,7 @@
-//! Calls of a city that is lost, and may serve them itself as an [island](crate::island): the cluster keeps their places until
-//! it is back, and counts them among nobody who waits. Otherwise they would be given up here, and served there.
+//! Calls at a lost site that may be serving them as an [island](crate::island).
+//!
+//! The cluster keeps their queue positions until the site returns, but does not count them as
+//! waiting. Otherwise they would be given up here while being served there.
 
 use alloc::string::String;
 use alloc::{format, vec::Vec};
@@ -14,7 +16,8 @@ use crate::time::Millis;
 use crate::{limits, rules};
 
 impl Centre {
-    /// Whether the city of a call may serve it, as nobody hears of its front end.
+    /// Returns whether the call's ingress is unreachable and its site may be serving it as an
+    /// island.
     fn may_be_on_island(&self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get(slot);
         let is_on_line = contact.channel.medium() == Medium::Voice
@@ -25,7 +28,8 @@ impl Centre {
         city.is_some_and(|city| city.may_be_island(self.clocks.now))
     }
 
-    /// Keeps a call that is due in its city, if that may serve it. False: the cluster goes on with it.
+    /// Postpones the deadline of a call that an island may be serving. Returns `false` if the
+    /// cluster should handle the deadline as usual.
     pub(super) fn keep_call(&mut self, slot: Slot<Contact>) -> bool {
         if !self.may_be_on_island(slot) {
             return false;
@@ -66,15 +70,18 @@ impl Centre {
         true
     }
 
-    /// Calls in such cities, of which nobody here knows. They may be in any queue, and come back to it.
+    /// Returns a description of the unknown calls at each site that may be an island. They can be
+    /// in any queue and return to it on merge.
     pub(super) fn calls_of_islands(&self) -> impl Iterator<Item = String> {
         let now = self.clocks.now;
         let cities = self.sites.iter().filter(move |city| city.may_be_island(now));
         cities.map(|city| format!("calls that {} may be serving alone", city.id()))
     }
 
-    /// Whether the time of an agent who is gone counts elsewhere: in such a city, where they may work; on an island also if it has
-    /// none of their calls, which another one of the city may have.
+    /// Returns whether a disconnected agent's time is counted elsewhere.
+    ///
+    /// In the cluster, this holds if the agent's site may be an island. On an island, it holds if
+    /// the island has none of the agent's calls, which another island at the site may have.
     pub(super) fn counts_elsewhere(&self, slot: Slot<Agent>) -> bool {
         let agent = self.agents.get(slot);
         if agent.live_session().is_some() {
@@ -95,8 +102,8 @@ impl Centre {
         site.is_some_and(|site| self.sites.get(site).may_have_served(self.clocks.now))
     }
 
-    /// Nobody led for a while. Cities that may have served themselves meanwhile count that time of their agents. One that was
-    /// suspect before has been cut off for longer than that.
+    /// Excludes a leaderless `gap` from the time of agents whose sites may have counted it as
+    /// islands. A site that was already suspect has been partitioned for longer than the gap.
     pub(super) fn leave_time_to_islands(&mut self, gap: Millis) {
         let may_have_served = |slot: &Slot<Agent>| {
             let session = self.agents.get(*slot).session.filter(|_| self.island.is_none());
@@ -112,21 +119,22 @@ impl Centre {
         }
     }
 
-    /// Whether an agent elsewhere ends a conversation with a customer whose city may serve them on.
+    /// Returns whether this conversation's customer may still be served by an island after the
+    /// remote agent ends it.
     pub(super) fn may_go_on_there(&self, slot: Slot<Contact>) -> bool {
         matches!(self.contacts.get(slot).stage, Stage::Connected { .. } | Stage::Held { .. })
             && self.is_customer(slot)
             && self.may_be_on_island(slot)
     }
 
-    /// A contact has lost its front end: if its city may serve it, it is nobody who waits here.
+    /// Stops counting a contact without an ingress as waiting, if an island may be serving it.
     pub(super) fn keep_place(&mut self, slot: Slot<Contact>) {
         if !self.contacts.get(slot).is_kept() && self.may_be_on_island(slot) {
             self.set_kept(slot, true);
         }
     }
 
-    /// A contact goes on here.
+    /// Resumes counting a kept contact as waiting.
     pub(super) fn keep_no_longer(&mut self, slot: Slot<Contact>) {
         if self.contacts.get(slot).is_kept() {
             self.set_kept(slot, false);
@@ -141,8 +149,8 @@ impl Centre {
         queue.length = if kept { queue.length - is_customer } else { queue.length + is_customer };
     }
 
-    /// Parts a customer from an agent in a city that theirs does not hear: they are back in their place, unless the front end
-    /// says that the two talk on.
+    /// Separates a customer from an agent on the other side of a partition. The customer is
+    /// requeued unless the ingress reports that the conversation continues.
     pub(super) fn part_cities(&mut self, slot: Slot<Contact>, with: Engagement) {
         let queue = self.contacts.get(slot).queue;
         self.leave_agent(slot, with, queue);

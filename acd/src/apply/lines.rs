@@ -1,15 +1,17 @@
-//! One line, one call: no customer is called who is on the line already, and no phone rings that is in use, whichever way
-//! the two calls came.
+//! Prevents double calls: a customer on a call is never called, and a phone in use is never rung,
+//! regardless of call direction.
 //!
-//! - A callback whose customer waits, talks or is being called is not offered. It is held until they have hung up.
-//! - When a customer calls in, or an agent calls them, open offers to call them back are withdrawn.
-//! - Who may stay on the line when their contact is over is called back a while later: in a survey, with somebody outside,
-//!   or with an agent whose conversation was given up. A front end that sees such a line says for how long it stays.
-//! - An agent does not call a customer who is on the line.
-//! - Agents who share a phone get one call at a time, also if the one with the call has moved to another phone since.
-//! - Nobody listens to a conversation or a recording at a phone at which an agent has a call.
-//! - A conversation that is given up may go on, as nobody has said that it is over. Until the connector at the agent's phone
-//!   says so, the phone is in another call.
+//! - A callback is held until hang-up while its customer is waiting, talking or being dialled.
+//! - Open callback offers are withdrawn when the customer calls in or an agent calls them.
+//! - Callbacks are delayed if the customer may stay on the line after the contact closes: in a
+//!   survey, with an external party, or in a conversation that was given up. An ingress that sees
+//!   such a call reports how long it lasts.
+//! - An agent cannot call a customer who is on a call.
+//! - Agents who share a phone get one call at a time, even if the agent with the call has since
+//!   moved to another phone.
+//! - A phone with an agent's call cannot be used for monitoring or playback.
+//! - A conversation that was given up may still be in progress. The phone counts as busy until its
+//!   connector reports otherwise.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
@@ -33,12 +35,12 @@ use crate::time::Millis;
 impl Centre {
     // -- Customers ------------------------------------------------------------------------------------
 
-    /// The other live calls of a contact's customer, in no particular order.
+    /// Returns the other live calls of a contact's customer, in no particular order.
     pub(crate) fn other_calls(&self, slot: Slot<Contact>, contact: &Contact) -> Vec<Slot<Contact>> {
         self.calls.others(slot, contact, self.version)
     }
 
-    /// Whether the customer of a call is on the line, or is being called.
+    /// Returns whether the call's customer is on the line or being dialled.
     fn is_on_the_line(&self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get(slot);
         match contact.stage {
@@ -48,7 +50,8 @@ impl Centre {
         }
     }
 
-    /// Whether the customer of a callback is on the line in another call, or may be, or another agent is asked to call them.
+    /// Returns whether a callback's customer is or may be on another call, or another callback to
+    /// them is being offered.
     fn is_on_another_line(&self, slot: Slot<Contact>) -> bool {
         let now = self.clocks.attended();
         let may_be = |other: &Slot<Contact>| {
@@ -65,7 +68,8 @@ impl Centre {
         hashes(contact).any(|customer| self.open_lines.of(customer).next().is_some())
     }
 
-    /// Holds a callback that is in its place, if its customer is on another line. False: they can be called.
+    /// Holds a queued callback if its customer is on another call. Returns `false` if the customer
+    /// can be called.
     pub(crate) fn waits_for_line(&mut self, slot: Slot<Contact>) -> bool {
         let waits = self.goes_by(4) && self.is_called_back(slot) && self.is_on_another_line(slot);
         if waits {
@@ -77,13 +81,13 @@ impl Centre {
 
     fn hold_callback(&mut self, slot: Slot<Contact>) {
         self.contacts.get_mut(slot).callback_mut().held = true;
-        // Nothing tells when a lease ends.
+        // Lease expiry raises no event, so check again after one lease period.
         let is_leased = self.has_open_line(self.contacts.get(slot));
         let after = if is_leased { limits::OPEN_LINE_FOR } else { limits::ON_THE_LINE_FOR };
         self.schedule(slot, self.clocks.now.plus(after));
     }
 
-    /// The customer of a call may have left the line: callbacks that were held for that are due.
+    /// Re-evaluates the callbacks held for a customer who may have hung up.
     pub(crate) fn leaves_line(&mut self, slot: Slot<Contact>) {
         if self.goes_by(4) {
             let others = self.other_calls(slot, self.contacts.get(slot));
@@ -91,7 +95,7 @@ impl Centre {
         }
     }
 
-    /// The same for these other calls of a customer whose call is closed.
+    /// Re-evaluates the held callbacks among `others`, the remaining calls of a customer.
     pub(crate) fn review_held_for_line(&mut self, mut others: Vec<Slot<Contact>>) {
         let is_held = |slot: &Slot<Contact>| {
             let contact = self.contacts.get(*slot);
@@ -104,14 +108,15 @@ impl Centre {
         }
     }
 
-    /// The customer of a call is on the line: whoever was to call them back is not to.
+    /// Withdraws callback offers for a customer who is now on a call.
     pub(crate) fn comes_on_line(&mut self, slot: Slot<Contact>) {
         if self.goes_by(4) && self.is_on_the_line(slot) {
             self.withdraw_calls_back(self.other_calls(slot, self.contacts.get(slot)));
         }
     }
 
-    /// A front end says that a customer is on one of its lines without waiting or talking there, or has left it.
+    /// Handles an ingress's report that a customer is on one of its channels without waiting or
+    /// talking to an agent, or has left it.
     pub(crate) fn note_line(
         &mut self,
         principal: &PrincipalId,
@@ -140,11 +145,11 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Withdraws the offers by which a customer with these calls is to be called back.
+    /// Withdraws the callback offers among a customer's calls.
     fn withdraw_calls_back(&mut self, mut others: Vec<Slot<Contact>>) {
         let is_called = |slot: &Slot<Contact>| {
             let contact = self.contacts.get(*slot);
-            // A front end that is gone may have reached them.
+            // A lost ingress may already have reached the customer.
             matches!(contact.stage, Stage::Offered { .. } | Stage::Accepted { .. })
                 && self.is_called_back(*slot)
                 && !self.is_gone(&contact.ingress)
@@ -159,7 +164,8 @@ impl Centre {
         }
     }
 
-    /// The customer of a call may be on the line for this long, whatever becomes of the contact. Callbacks to them wait for that.
+    /// Delays callbacks to the contact's customer by `after`, the time for which they may stay on
+    /// the line regardless of the contact.
     pub(crate) fn call_back_later(&mut self, slot: Slot<Contact>, after: Millis) {
         if !self.goes_by(4) {
             return;
@@ -178,7 +184,7 @@ impl Centre {
                 }
                 Stage::Scheduled { until } if held || until < soonest => {
                     if held {
-                        // Otherwise the end of the contact would end the wait.
+                        // Otherwise closing the contact would end the delay.
                         self.contacts.get_mut(other).callback_mut().held = false;
                     }
                     self.reschedule(other, soonest);
@@ -188,7 +194,8 @@ impl Centre {
         }
     }
 
-    /// Refuses to call a number whose customer is on the line. One whose front end is gone may have been cut off.
+    /// Rejects a call to a customer who is already on a call. Calls whose ingress is gone are
+    /// ignored because they may have dropped.
     pub(crate) fn check_line_to(&self, number: &PhoneNumber) -> Result<(), Rejection> {
         let is_there = |slot: &Slot<Contact>| {
             self.is_on_the_line(*slot) && !self.is_gone(&self.contacts.get(*slot).ingress)
@@ -204,7 +211,8 @@ impl Centre {
 
     // -- Agents ---------------------------------------------------------------------------------------
 
-    /// The phone of an agent. Front ends ring the one with the agent's name, where the agent works, if no other was named.
+    /// Returns an agent's phone. The default is the phone named after the agent at the session's
+    /// site.
     fn phone_of(&self, slot: Slot<Agent>) -> Option<Phone> {
         let agent = self.agents.get(slot);
         let own = || {
@@ -214,25 +222,27 @@ impl Centre {
         agent.rings().cloned().or_else(own)
     }
 
-    /// The phones at which an agent may have a call: their own, and the one that they have left in the middle of it.
+    /// Returns the phones on which an agent may have a call: the current one, and a previous one
+    /// left mid-call.
     fn phones_of(&self, slot: Slot<Agent>) -> [Option<Phone>; 2] {
         [self.phone_of(slot), self.agents.get(slot).left_phone.as_deref().cloned()]
     }
 
-    /// Lists an agent at these phones.
+    /// Adds an agent to the phone index under each of its phones.
     pub(crate) fn list_phones(&mut self, slot: Slot<Agent>) {
         for phone in self.phones_of(slot).iter().flatten() {
             self.phones.add(phone, slot);
         }
     }
 
-    /// Changes an agent's phone, or where the agent works. A call goes on at the phone where it is.
+    /// Changes an agent's phone or site. A call in progress stays on its current phone.
     pub(crate) fn change_phone(&mut self, slot: Slot<Agent>, change: impl FnOnce(&mut Agent)) {
         let is_rung = self.goes_by(4) && self.is_phone_rung(slot);
         self.move_to_phone(slot, is_rung, change);
     }
 
-    /// The same. `stays`: whether the agent has a call at the phone so far.
+    /// Like `change_phone`, with `stays` stating whether the agent has a call on the previous
+    /// phone.
     pub(crate) fn move_to_phone(
         &mut self,
         slot: Slot<Agent>,
@@ -263,7 +273,7 @@ impl Centre {
         }
     }
 
-    /// Whether the phone of an agent was rung for a call that is not over.
+    /// Returns whether an agent's phone was rung for a call that has not ended.
     fn is_phone_rung(&self, slot: Slot<Agent>) -> bool {
         let agent = self.agents.get(slot);
         agent.work.iter().any(|contact| {
@@ -277,7 +287,7 @@ impl Centre {
         })
     }
 
-    /// Agents who share a phone with this one, in no order that means anything.
+    /// Returns the agents who share a phone with this agent, in no particular order.
     fn sharers(&self, slot: Slot<Agent>) -> Vec<Slot<Agent>> {
         if !self.phones.are_shared() {
             return Vec::new();
@@ -286,7 +296,7 @@ impl Centre {
         phones.iter().flat_map(|phone| self.phones.others(phone.as_ref(), slot)).collect()
     }
 
-    /// Whether an agent has a call, or is offered one.
+    /// Returns whether an agent has a call or a call offer.
     pub(crate) fn is_at_phone(&self, slot: Slot<Agent>) -> bool {
         self.agents.get(slot).work.iter().any(|contact| {
             let contact = self.contacts.get(*contact);
@@ -295,14 +305,16 @@ impl Centre {
         })
     }
 
-    /// Whether another agent has a call, or is offered one, at the phone of this one.
+    /// Returns whether another agent has a call or a call offer on this agent's phone.
     fn is_phone_taken(&self, slot: Slot<Agent>) -> bool {
         let others = self.phones.others(self.phone_of(slot).as_ref(), slot);
         others.iter().any(|other| self.is_at_phone(*other))
     }
 
-    /// Refuses to ring a phone for a listener while an agent has a call there. Whether it is in another call, its connector
-    /// knows: the phone of somebody who listens already may ring for what they want to hear now.
+    /// Rejects ringing `phone` for monitoring or playback while an agent has a call on it.
+    ///
+    /// Other calls are left to the connector, since a supervisor who is already listening may
+    /// switch to a new target.
     pub(crate) fn check_free(&self, phone: &Phone) -> Result<(), Rejection> {
         let talking =
             self.phones.at(phone).filter(|slot| self.goes_by(4) && self.is_at_phone(*slot));
@@ -312,7 +324,7 @@ impl Centre {
         }
     }
 
-    /// Notes whether their phone is free for an agent who has changed, and for those who share it.
+    /// Updates `phone_taken` for a changed agent and for the agents who share its phone.
     pub(crate) fn share_phone(&mut self, slot: Slot<Agent>) {
         let others = self.sharers(slot);
         if self.agents.get(slot).left_phone.is_some()
@@ -332,7 +344,7 @@ impl Centre {
             self.agents.get_mut(agent).phone_taken = is_taken;
             match is_taken {
                 _ if agent == slot => {}
-                // Before anything else is offered.
+                // Update the matcher before any further offer.
                 true => {
                     self.stand(agent);
                 }
@@ -341,7 +353,7 @@ impl Centre {
         }
     }
 
-    /// The agent's part in a conversation is over, and the phone is free for whoever shares it.
+    /// Frees the phone for the agents who share it, once this agent's conversation has ended.
     pub(crate) fn leaves_phone(&mut self, slot: Slot<Agent>) {
         let has_left = self.agents.get(slot).left_phone.is_some();
         if self.goes_by(4) && (has_left || !self.sharers(slot).is_empty()) {
@@ -349,7 +361,8 @@ impl Centre {
         }
     }
 
-    /// A conversation is given up with its contact. If the customer talks on, nobody will say when they hang up.
+    /// Handles a conversation that is given up with its contact. The customer may keep talking, and
+    /// the hang-up will not be reported.
     pub(crate) fn give_up_talk(&mut self, slot: Slot<Contact>, agent: Slot<Agent>) {
         if self.site_of_connector(&self.contacts.get(slot).ingress).is_some() {
             self.call_back_later(slot, limits::ON_THE_LINE_FOR);
@@ -357,15 +370,17 @@ impl Centre {
         self.may_talk_on(slot, agent);
     }
 
-    /// A conversation is given up of which nobody has said that it is over: the agent's phone may be in use.
+    /// Marks the agent's phone as in use, because a conversation was given up without a reported
+    /// end.
     pub(crate) fn may_talk_on(&mut self, slot: Slot<Contact>, agent: Slot<Agent>) {
         for agent in self.agents_at_phone_of(slot, agent) {
             self.begin_other_call(agent);
         }
     }
 
-    /// Returns the agents whom this conversation keeps from work if it outlives its contact: its agent, and logged-in agents
-    /// who share the phone. Empty if no connector would report the end of the call.
+    /// Returns the agents that this conversation would block if it outlived its contact: its own
+    /// agent and logged-in agents who share the phone. Empty if no connector would report the end
+    /// of the call.
     pub(super) fn agents_at_phone_of(
         &self,
         slot: Slot<Contact>,
@@ -379,19 +394,19 @@ impl Centre {
             return Vec::new();
         }
         let mut others = self.sharers(agent);
-        // Of who comes to the phone later, its connector says whether it is in use.
+        // For later logins, the connector reports the phone's state.
         others.retain(|other| self.agents.get(*other).session.is_some());
         others.sort_by_key(|other| self.agents.get(*other).seq);
         others.insert(0, agent);
         others
     }
 
-    /// Whether a connector says of an agent's phone when it is free. One that is gone does so when it is back, and until then
-    /// the agent's word counts.
+    /// Returns whether a connector will report when the agent's phone becomes free. A lost
+    /// connector does so on reconnecting; until then the agent's own status applies.
     fn has_connector_at_phone(&self, slot: Slot<Agent>) -> bool {
         let agent = self.agents.get(slot);
         if agent.rings().is_some_and(Phone::is_outside) {
-            return true; // The one that called it.
+            return true; // The connector that dialled the phone reports it.
         }
         let works_at = || agent.session.map(|session| self.sites.get(session.site).id());
         let Some(site) = agent.rings().map(|phone| &phone.site).or_else(works_at) else {

@@ -1,5 +1,5 @@
-//! Cities whose phones cannot be reached from another one: their agents get no callers from there until it is
-//! tried again.
+//! Voice link failures between sites. Agents at an unreachable site get no calls from the affected
+//! site until the link is retried.
 
 use alloc::vec::Vec;
 
@@ -11,7 +11,7 @@ use crate::site::{CutOff, Site};
 use crate::table::Slot;
 
 impl Centre {
-    /// Phones at `to` could not be reached from `from`.
+    /// Records that phones at `to` could not be reached from `from`.
     pub(crate) fn cut_off(&mut self, from: Slot<Site>, to: Slot<Site>) {
         if from == to {
             return;
@@ -28,7 +28,7 @@ impl Centre {
         }
     }
 
-    /// Whether it is time to reach sites again that could not be reached from this one.
+    /// Clears a site's link failures that are due for a retry. Returns whether there were any.
     pub(crate) fn try_again(&mut self, slot: Slot<Site>) -> bool {
         let now = self.clocks.now;
         let is_due = |cut_off: &CutOff| cut_off.until <= now;
@@ -40,8 +40,8 @@ impl Centre {
         true
     }
 
-    /// Whether a contact can be connected with the phone of an agent who is logged in. Agents at a returning site are
-    /// reachable only from that site.
+    /// Returns whether a contact can be bridged to a logged-in agent's phone. Agents at a returning
+    /// site are reachable only from that site.
     pub(crate) fn can_reach(&self, contact: &Contact, agent: &Agent) -> bool {
         let remote = agent.session.map(|session| session.site).filter(|site| *site != contact.site);
         if remote.is_some_and(|site| self.sites.get(site).is_local_only(self.version)) {
@@ -52,7 +52,7 @@ impl Centre {
         known.is_empty() || !known.iter().any(|cut_off| Some(&cut_off.site) == site)
     }
 
-    /// Contacts that wait with their media at a site demand something else now.
+    /// Re-evaluates the demand of waiting contacts whose media is at `site`.
     fn wait_anew_at(&mut self, site: Slot<Site>) {
         let waits = |slot: &Slot<Contact>| {
             let contact = self.contacts.get(*slot);

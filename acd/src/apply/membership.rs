@@ -1,7 +1,7 @@
-//! Roles of nodes: voter, learner, witness, or leaving.
+//! Node roles: voter, learner, witness or leaving.
 //!
-//! The state says what is meant; whoever leads makes Raft's membership follow. So the refusals here
-//! are about what will come of a change, not about who answers at this moment.
+//! The state holds the desired membership, and the leader reconciles Raft with it. Validation here
+//! therefore considers the result of a change, not which nodes are currently reachable.
 
 use alloc::vec::Vec;
 
@@ -76,7 +76,7 @@ impl Centre {
         let Some(known) = known else {
             return Ok(Reply::Revised { revision: self.members_revision });
         };
-        // Since it was to go, another may have come to where it is.
+        // Another node may have taken its address since its retirement began.
         if let Some(taken) = known.address().and_then(|address| self.node_at(address)) {
             return Err(Rejection::AddressTaken { node: taken });
         }
@@ -88,7 +88,8 @@ impl Centre {
         Ok(self.members_revised())
     }
 
-    /// Who answers at an address only the leader can tell, which moves Raft's membership.
+    /// Sets a node's new address. Only the leader can verify the address, when it updates the Raft
+    /// membership.
     pub(super) fn move_node(
         &mut self,
         node: NodeId,
@@ -113,7 +114,7 @@ impl Centre {
 
     fn check_members(&self, node: NodeId, expected: Option<Revision>) -> Result<(), Rejection> {
         self.find_node(node)?;
-        // Of those who vote some are gone on purpose.
+        // Some voters are deliberately offline during a drill.
         if let Some(drill) = self.failing_drill() {
             return Err(Rejection::DrillRunning { drill: drill.id });
         }
@@ -125,8 +126,7 @@ impl Centre {
         Reply::Revised { revision: self.members_revision }
     }
 
-    /// Refuses a change after which nobody would vote, and one after which fewer would, unless that
-    /// is meant.
+    /// Rejects a change that leaves no voters, or that reduces their number unless `fewer` is set.
     fn check_voters(&self, fewer: bool, votes: impl Fn(&Node) -> bool) -> Result<(), Rejection> {
         let meant = |votes: &dyn Fn(&Node) -> bool| {
             let nodes = self.members().filter(|(node, _)| !node.leaving && votes(node));

@@ -1,29 +1,29 @@
-//! Applying commands.
+//! Command application.
 //!
 //! ```text
 //! entry:    begin(stamp) → command → command → … → end
-//! command:  due deadlines fire (once per entry) → who may? → was it asked before? → validate,
-//!           then change → audit → settle (match what became matchable) → timers
-//! end:      deadlines, if no command let them fire → hash what changed longest ago, if much did
+//! command:  fire due deadlines (once per entry) → authorise → deduplicate → validate,
+//!           then mutate → audit → settle (match) → update timers
+//! end:      fire deadlines if no command did → hash the oldest changes if there are many
 //! ```
 //!
-//! Handlers check everything before they change anything, so a refused command leaves no trace.
-//! They change contacts and agents through a few verbs (`wait`, `offer`, `end_offer`, `close` …),
-//! note whom to match, and leave matching, timers and hashes to the end of the command.
+//! Handlers validate everything before mutating, so a rejected command leaves no trace. They change
+//! contacts and agents through a few operations (`wait`, `offer`, `end_offer`, `close` …) and mark
+//! candidates for matching. Matching, timers and hashing are deferred to the end of the command.
 //!
-//! A business outcome is no refusal: a caller who comes to a closed queue is turned away with a reply, a
-//! record and a count.
+//! A business outcome is not a `Rejection`: a call to a closed queue gets a normal reply, a record
+//! and a count.
 //!
 //! | operation | cost |
 //! |---|---|
-//! | arrival that finds an agent | one look-up by id for the principal, two for the contact, one of its class; the fitting classes with a free agent; two updates of a tree of free agents |
-//! | arrival that waits | the same, and one insertion into the tree of its class |
-//! | agent becomes free | the fitting classes with a waiting contact; one removal from a tree |
+//! | arrival that finds an agent | one lookup for the principal, two for the contact, one for its class; a scan of compatible classes with an available agent; two updates of a tree of available agents |
+//! | arrival that waits | the same, plus one insertion into its class's tree |
+//! | agent becomes available | a scan of compatible classes with a waiting contact; one tree removal |
 //! | deadline | O(log n) in a heap |
-//! | hash | one encoding of 150 to 400 bytes for an entity, however often it changed lately |
+//! | hash | one encoding of 150 to 400 bytes per entity, however often it recently changed |
 //! | new class | one comparison with each class of the other side |
-//! | new configuration of a queue | all who wait in it enter it again |
-//! | loss of a front end or a site | one look at every contact or agent |
+//! | queue reconfiguration | all of its waiting contacts are requeued |
+//! | loss of an ingress or a site | one scan of all contacts or agents |
 
 pub(crate) mod admission;
 mod agent_states;
@@ -105,11 +105,11 @@ use crate::time::{LogTime, Millis};
 use crate::trail;
 use crate::way::Happened;
 
-/// The answer to a command: its reply, or why it was refused.
+/// The result of a command: a reply or a rejection.
 pub(crate) type Outcome = Result<Reply, Rejection>;
 
 impl Centre {
-    /// Applies an entry with one command. What happened is appended to `events`.
+    /// Applies an entry with a single command, appending the resulting events to `events`.
     pub fn apply(
         &mut self,
         index: u64,
@@ -123,8 +123,8 @@ impl Centre {
         outcome
     }
 
-    /// Begins an entry. `stamp` is the leader's; one that would go back counts as now. In a
-    /// cluster whose clients own log time it is ignored.
+    /// Begins an entry with the leader's timestamp. Log time never goes backwards, and `stamp` is
+    /// ignored in a replay cluster, whose clients control log time.
     pub fn begin(&mut self, index: u64, stamp: LogTime) {
         let previous = self.clocks.now;
         self.entry = EntryProgress { index, previous, ..EntryProgress::default() };
@@ -141,9 +141,10 @@ impl Centre {
         self.forget_ended_sessions();
     }
 
-    /// Applies one command of the entry that was begun. One that the cluster's rules do not have yet
-    /// leaves no trace of any kind, not even in the audit trail: to a program that knows no later
-    /// rules it is a command it cannot read.
+    /// Applies one command of the current entry.
+    ///
+    /// A command above the cluster's feature level leaves no trace, not even in the audit log,
+    /// because older binaries cannot decode it.
     pub fn execute(&mut self, mut submission: Submission, events: &mut Vec<Event>) -> Outcome {
         self.require_version(submission.command.since())?;
         if let Some(last) = self.last_answer(&submission.command) {
@@ -158,8 +159,10 @@ impl Centre {
         outcome
     }
 
-    /// Decodes one command of the entry that was begun, and applies it: the same as [`codec::decode_submission`] and
-    /// [`Centre::execute`], with less copying for the commonest commands.
+    /// Decodes and applies one command of the current entry.
+    ///
+    /// Equivalent to [`codec::decode_submission`] followed by [`Centre::execute`], with less
+    /// copying for the most common commands.
     pub fn execute_encoded(&mut self, submission: &[u8], events: &mut Vec<Event>) -> Outcome {
         let known = self.asker.and_then(|asker| self.principals.try_get(asker));
         let mut subject = None;
@@ -175,7 +178,7 @@ impl Centre {
             None => match codec::decode_submission_by(self.version, submission) {
                 Ok(submission) => self.execute(submission, events),
                 Err(refusal) => {
-                    // Whoever sends a later command is told which rules it needs.
+                    // Report the feature level that a newer command requires.
                     let later = codec::decode_any_submission(submission);
                     self.require_version(later.map_or(0, |later| later.command.since()))?;
                     Err(refusal)
@@ -184,7 +187,7 @@ impl Centre {
         }
     }
 
-    /// Has a command answered, and sees to what follows from it.
+    /// Runs a command handler, then performs matching, timer updates and drill measurement.
     fn conclude(
         &mut self,
         events: &mut Vec<Event>,
@@ -201,7 +204,7 @@ impl Centre {
         outcome
     }
 
-    /// Ends the entry: an entry without commands still lets time pass.
+    /// Ends the entry. Deadlines fire even if the entry had no commands.
     pub fn end(&mut self, events: &mut Vec<Event>) {
         core::mem::swap(&mut self.events, events);
         let before = self.events.len();
@@ -211,15 +214,15 @@ impl Centre {
         core::mem::swap(&mut self.events, events);
     }
 
-    /// Whenever time has moved: what is older than is promised is not known any more, however
-    /// much that is. At most 110,000 entries of 0.1 µs each.
+    /// Expires everything that is past its retention. Called whenever log time advances; removes at
+    /// most 110,000 entries at 0.1 µs each.
     pub(crate) fn forget_old(&mut self) {
         self.closed.expire(self.clocks.now);
         self.open_lines.expire(self.clocks.attended());
         self.requests.expire(self.clocks.now, &mut self.digest);
     }
 
-    /// Answers one of the commands that are no administration and were there from the first version of the rules on.
+    /// Fast path for non-administrative commands that exist at every feature level.
     fn answer_quick(&mut self, Quick { principal, session, command }: Quick) -> Outcome {
         self.fire_due();
         match command {
@@ -245,7 +248,7 @@ impl Centre {
     }
 
     fn answer(&mut self, submission: Submission) -> Outcome {
-        // Commands that move time decide themselves what is due.
+        // Commands that advance time fire deadlines themselves.
         if !submission.command.terms().moves_time {
             self.fire_due();
         }
@@ -261,10 +264,11 @@ impl Centre {
         self.administer(submission)
     }
 
-    /// Administration is answered once per request, and audited whatever comes of it.
+    /// Applies an administrative command at most once per request, and audits it regardless of the
+    /// outcome.
     fn administer(&mut self, mut submission: Submission) -> Outcome {
         submission.request = submission.request.map(|asked| self.as_the_rules_have_it(asked));
-        // A repeat may come another way.
+        // A retry may have a different origin, so keep the origin out of the fingerprint.
         let way = submission.way.take().filter(|_| self.goes_by(trail::SINCE));
         let fingerprint = self.request_fingerprint(&submission);
         let Submission { principal, session, request, reason, command, .. } = submission;
@@ -276,7 +280,8 @@ impl Centre {
         if let (Ok(()), Some(request)) = (&outcome, &request) {
             let now = self.clocks.now;
             outcome = match self.requests.look_up(request, fingerprint, account.as_ref(), now) {
-                // What was done stays done, also when its elevation is over since, or it has put something beyond a limit.
+                // A retry gets the first reply, even if the elevation has since expired or the
+                // command moved its target out of scope.
                 Ok(Some(first)) => return first,
                 Ok(None) => self.check_elevation(&principal, request, &command),
                 Err(rejection) => Err(rejection),
@@ -316,7 +321,8 @@ impl Centre {
         outcome
     }
 
-    /// What a request asks for. Two gateways may have dated the same one: the date that came first counts.
+    /// Computes a request's fingerprint. Two gateways may timestamp the same request differently,
+    /// so the first timestamp is used.
     fn request_fingerprint(&self, submission: &Submission) -> u64 {
         let Some(request) = submission.request else { return 0 };
         let first = self.requests.find(request.id).filter(|_| self.goes_by(3));
@@ -358,26 +364,28 @@ impl Centre {
         }
     }
 
-    /// Refuses what the cluster's rules do not have yet.
+    /// Rejects a command that needs a higher feature level than the cluster's.
     fn require_version(&self, needs: u32) -> Result<(), Rejection> {
         match self.version {
-            // A cluster that is not initialised knows the first rules.
+            // An uninitialised cluster is at level 1.
             0 if needs > 1 => Err(Rejection::NotInitialised),
             now if needs > now.max(1) => Err(Rejection::NeedsUpgrade { now, needs }),
             _ => Ok(()),
         }
     }
 
-    // -- Who may ------------------------------------------------------------------------------------
+    // -- Authorisation ----------------------------------------------------------------------------
 
-    /// The roles of a principal, with those of their groups while the OpenID provider [vouches](crate::voucher) for them.
+    /// Returns a principal's roles, including those of its groups while an [IdP
+    /// assertion](crate::voucher) is valid.
     pub fn roles_of(&self, principal: &PrincipalId) -> Roles {
         let held = self.lasting_roles_of(principal);
         let voucher = self.voucher(principal, self.certificates_now());
         voucher.map_or(held, |voucher| voucher.roles.iter().fold(held, Roles::with))
     }
 
-    /// The roles given by hand, `agent` for whoever is on the roster, `node` for members.
+    /// Returns the manually assigned roles, plus `agent` for agents on the roster and `node` for
+    /// members.
     pub(crate) fn lasting_roles_of(&self, principal: &PrincipalId) -> Roles {
         let by_hand = self.principals.by_key(principal.as_str());
         let mut held = by_hand.map_or(Roles::NONE, |p| p.roles);
@@ -385,7 +393,7 @@ impl Centre {
             held = held.with(Role::Agent);
         }
         let number = principal.as_str().strip_prefix("node-");
-        // One name a node: `node-01` is nobody.
+        // Each node has exactly one name, so `node-01` is not valid.
         let number = number.filter(|n| !n.starts_with('0')).and_then(|n| n.parse().ok());
         if number.is_some_and(|n| self.nodes.contains_key(&crate::ids::NodeId(n))) {
             held = held.with(Role::Node);
@@ -396,25 +404,25 @@ impl Centre {
     fn authorise(&mut self, principal: &PrincipalId, command: &Command) -> Result<(), Rejection> {
         if let Command::Cluster(ClusterCommand::Init { .. }) = command {
             return match self.cluster {
-                None => Ok(()), // There is nobody yet who could hold a role.
+                None => Ok(()), // No principal exists yet.
                 Some(_) => Err(Rejection::AlreadyInitialised),
             };
         }
         let outcome = match self.require_any(principal, roles::needed_at(command, self.version)) {
             Err(Rejection::NotPermitted { .. }) if self.begins_anew(principal, command) => Ok(()),
-            // Of administration, only what was not asked before.
+            // The scope of administrative commands is checked after deduplication.
             Ok(()) if !roles::is_administration(command) => self.check_limit(principal, command),
             outcome => outcome,
         };
         outcome.and_then(|()| self.check_island(command))
     }
 
-    /// Refuses whoever holds none of these roles, or is not let in any more.
+    /// Rejects a principal that is revoked or holds none of the `needed` roles.
     fn require_any(&mut self, principal: &PrincipalId, needed: Roles) -> Result<(), Rejection> {
         if self.cluster.is_none() {
             return Err(Rejection::NotInitialised);
         }
-        // A node that has not heard of it yet may still let them in.
+        // A lagging node may still admit a revoked principal.
         if self.is_revoked(principal) {
             return Err(Rejection::IdentityRevoked { principal: principal.as_str().into() });
         }
@@ -435,12 +443,13 @@ impl Centre {
         self.principals.try_get(self.asker?).filter(|asker| asker.id == *principal)
     }
 
-    /// A principal with roles given by hand. Whoever asked last is not looked up: that is mostly the one.
+    /// Looks up a principal with manually assigned roles, trying the most recent sender first.
     pub(crate) fn by_hand(&self, principal: &PrincipalId) -> Option<&Principal> {
         self.asker(principal).or_else(|| self.principals.by_key(principal.as_str()))
     }
 
-    /// Whether a principal holds any of these roles; looks only where they could come from.
+    /// Returns whether a principal holds any of the `needed` roles, checking only the sources that
+    /// could grant them.
     pub(crate) fn holds_any(&self, principal: &PrincipalId, needed: Roles) -> bool {
         let by_hand = self.by_hand(principal);
         if by_hand.is_some_and(|p| p.roles.any_of(needed)) {
@@ -452,7 +461,7 @@ impl Centre {
         follows || self.voucher(principal, now).is_some_and(|word| word.roles.any_of(needed))
     }
 
-    /// Refuses whoever is neither the owner nor a gateway, which speaks for many.
+    /// Rejects a principal that is neither `owner` nor a gateway, which may act for others.
     pub(crate) fn check_owner(
         &self,
         principal: &PrincipalId,
@@ -464,7 +473,7 @@ impl Centre {
         Err(Rejection::NotYours { principal: principal.as_str().into(), owner: owner.into() })
     }
 
-    // -- Finding things -------------------------------------------------------------------------------
+    // -- Lookups ----------------------------------------------------------------------------------
 
     pub(crate) fn find_queue(&self, id: &QueueId) -> Result<Slot<Queue>, Rejection> {
         self.queues.find(id.as_str()).ok_or_else(|| unknown("queue", id.as_str()))
@@ -478,15 +487,15 @@ impl Centre {
         self.sites.find(id.as_str()).ok_or_else(|| unknown("site", id.as_str()))
     }
 
-    /// The same phone at a site that exists, with the text of the table's own id.
+    /// Checks that the phone's site exists, and interns the site id.
     pub(crate) fn find_phone(&self, phone: Phone) -> Result<Phone, Rejection> {
         let site = self.sites.get(self.find_site(&phone.site)?).id().clone();
         Ok(Phone { site, ..phone })
     }
 
-    /// A live contact, after any deadline of it that is due has fired.
+    /// Looks up a live contact, first firing any of its overdue deadlines.
     pub(crate) fn find_contact(&mut self, id: &ContactId) -> Option<Slot<Contact>> {
-        // Mostly it was found when the command was read.
+        // Usually already found while decoding the command.
         let subject = self.subject.filter(|subject| {
             self.contacts.try_get(*subject).is_some_and(|contact| contact.id == *id)
         });
@@ -494,7 +503,7 @@ impl Centre {
         if self.fire_overdue(slot) { self.contacts.find(id.as_str()) } else { Some(slot) }
     }
 
-    // -- Saying what happened -----------------------------------------------------------------------
+    // -- Events -----------------------------------------------------------------------------------
 
     pub(crate) fn tell_contact(&mut self, contact: Slot<Contact>, what: ContactEvent) {
         if self.goes_by(3)
@@ -518,19 +527,21 @@ impl Centre {
         self.note_state(agent, &what);
     }
 
-    /// A time on the attended clock from now.
+    /// Returns the attended time `duration` from now.
     pub(crate) fn attended_in(&self, duration: Millis) -> crate::time::AttendedTime {
         self.clocks.attended().plus(duration)
     }
 }
 
-/// Something that is named does not exist.
+/// Returns the rejection for a reference to an object that does not exist.
 pub(crate) fn unknown(kind: &'static str, id: &str) -> Rejection {
     Rejection::Unknown { kind, id: id.into() }
 }
 
-/// The audit trail proves who was erased to whoever can name them, and has no key by which names can be tried out. Nor has
-/// it hashes by which passwords can be, or what signs the events of webhooks. Of their receivers it names the server.
+/// Redacts a command for the audit log.
+///
+/// The audit log can prove the erasure of a known customer, but omits the key that would allow
+/// guessing names. It also omits password hashes and webhook secrets, and redacts webhook URLs.
 fn without_secrets(mut command: Command, rules: u32) -> Command {
     match &mut command {
         Command::Cluster(ClusterCommand::Erase { key, contacts, .. }) => {

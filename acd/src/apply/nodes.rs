@@ -1,4 +1,4 @@
-//! Nodes: members, and what is lost with them.
+//! Adding and removing nodes, and handling their loss.
 
 use alloc::vec::Vec;
 
@@ -41,7 +41,7 @@ impl Centre {
 
     pub(crate) fn remove_node(&mut self, node: NodeId) -> Outcome {
         self.find_node(node)?;
-        // Whoever was kept meanwhile is not removed by a leader that did not know it yet.
+        // The retirement may have been cancelled since the leader proposed the removal.
         if self.goes_by(2) && self.nodes.get(&node).is_some_and(|known| !known.leaving) {
             return Err(Rejection::NodeStays { node });
         }
@@ -52,7 +52,7 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// A member's site.
+    /// Returns a member's site.
     pub(crate) fn find_node(&self, node: NodeId) -> Result<Slot<Site>, Rejection> {
         match self.nodes.get(&node) {
             Some(member) => Ok(member.site),
@@ -60,7 +60,7 @@ impl Centre {
         }
     }
 
-    /// The site of a member that takes sessions and streams in.
+    /// Returns the site of a member that can host sessions and streams.
     pub(crate) fn find_host(&self, node: NodeId) -> Result<Slot<Site>, Rejection> {
         let site = self.find_node(node)?;
         let known = self.nodes.get(&node);
@@ -72,14 +72,14 @@ impl Centre {
         Err(Rejection::WrongNode { node, why })
     }
 
-    /// A node's sessions and streams are gone.
+    /// Handles the loss of a node's sessions and streams.
     pub(crate) fn lose_node(&mut self, node: NodeId) {
         self.events.push(Event::NodeLost { node });
         self.lose_sessions(|agent| agent.live_session().is_some_and(|s| s.node == node));
         self.lose_streams(node);
     }
 
-    /// The sessions of these agents are gone, in the order of the agents' numbers.
+    /// Marks the sessions of the agents matching `which` as lost, in agent sequence order.
     pub(crate) fn lose_sessions(&mut self, which: impl Fn(&Agent) -> bool) {
         let mut agents: Vec<Slot<Agent>> = self.agents.slots().collect();
         agents.retain(|slot| which(self.agents.get(*slot)));
@@ -89,7 +89,7 @@ impl Centre {
         }
     }
 
-    /// The streams of all ingresses to this node are gone.
+    /// Marks all ingress streams to `node` as lost.
     pub(crate) fn lose_streams(&mut self, node: NodeId) {
         let attached: Vec<_> = self
             .ingresses

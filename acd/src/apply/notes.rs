@@ -9,9 +9,11 @@ use crate::rejection::Rejection;
 use crate::text::Notes;
 
 impl Centre {
-    /// Writes the notes on a contact. Whoever has it writes all of them anew. Whoever has passed it on may not have seen
-    /// what the next agent wrote: what is new in their text is kept beside that. When it is closed, they go to the
-    /// records alone.
+    /// Sets a contact's notes.
+    ///
+    /// The current agent replaces the whole text. An agent who has transferred the contact may not
+    /// have seen later notes, so only the new part of their text is added. Notes on a closed
+    /// contact go only to the records.
     pub(crate) fn set_notes(
         &mut self,
         id: &ContactId,
@@ -19,7 +21,7 @@ impl Centre {
         notes: Notes,
     ) -> Result<(), Rejection> {
         let Some(slot) = self.offered_by(id, token) else {
-            // Nothing is kept of a customer who was erased.
+            // Keep nothing about an erased customer.
             if let Some(notes) = notes.written().filter(|_| !self.erasures.has_contact(id)) {
                 self.tell_notes(id, notes);
             }
@@ -35,7 +37,7 @@ impl Centre {
             details.earlier_mut(token).notes = notes.beyond(&others).written();
         }
         let all = details.all_notes();
-        // Together, they keep the limit of one text.
+        // The combined notes share one length limit.
         Notes::new(all.as_str())?;
         if all != contact.notes() {
             // Events outlive the contact.

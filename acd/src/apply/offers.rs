@@ -1,4 +1,4 @@
-//! Offers: one contact before one agent, fenced by a token.
+//! Offers of a contact to an agent, each with a fencing token.
 
 use alloc::sync::Arc;
 
@@ -14,16 +14,16 @@ use crate::report::AgentTime;
 use crate::table::Slot;
 use crate::time::Millis;
 
-/// A contact that an agent lets ring, as far as that has consequences for the agent.
+/// The properties of a missed offer (RONA) that determine its effect on the agent.
 #[derive(Clone, Copy)]
 pub(crate) struct Unanswered {
     medium: Medium,
-    /// Whether the agent's phone rings for the next caller all the same.
+    /// Whether the agent stays available for the next call.
     ring_again: bool,
 }
 
 impl Centre {
-    /// Puts a waiting contact before an agent.
+    /// Offers a waiting contact to an agent.
     pub(crate) fn offer(&mut self, slot: Slot<Contact>, choice: Choice) {
         let Choice { agent, reason, site_memory } = choice;
         self.stop_waiting(slot);
@@ -62,10 +62,11 @@ impl Centre {
         self.ring(slot, with, true);
     }
 
-    /// Ends an agent's part in a contact that goes on; the caller says how it goes on.
+    /// Ends an agent's part in a contact that stays open. The caller must requeue or otherwise
+    /// continue the contact.
     pub(crate) fn end_offer(&mut self, slot: Slot<Contact>, with: Engagement, end: OfferEnd) {
         let queue = self.contacts.get(slot).queue;
-        // Whoever passed it on does not get it straight back.
+        // The agent must not get the same contact straight back.
         let excludes = matches!(
             end,
             OfferEnd::Declined
@@ -88,7 +89,7 @@ impl Centre {
         self.end_last_offer(slot, with, end);
     }
 
-    /// The same in a contact that is closed at once: nobody will ask for its past offers.
+    /// Like `end_offer`, without recording a past offer. For a contact that is closed immediately.
     pub(crate) fn end_last_offer(&mut self, slot: Slot<Contact>, with: Engagement, end: OfferEnd) {
         let Engagement { token, agent, site, .. } = with;
         let contact = self.contacts.get_mut(slot);
@@ -120,10 +121,10 @@ impl Centre {
         self.leaves_line(slot);
     }
 
-    /// Takes a contact off an agent's desk.
+    /// Removes a contact from an agent's work.
     pub(crate) fn release(&mut self, slot: Slot<Contact>, with: Engagement) {
-        // The medium it occupied is that of its channel now: a contact changes its channel only
-        // while it is on nobody's desk.
+        // The channel still gives the right medium, because it changes only while no agent has the
+        // contact.
         let medium = self.contacts.get(slot).channel.medium();
         let agent = self.account(with.agent);
         agent.work.retain(|work| *work != slot);
@@ -133,7 +134,7 @@ impl Centre {
         self.has_less(with.agent);
     }
 
-    /// Something is off an agent's desk.
+    /// Updates an agent's idle order and pending state after a contact is released.
     pub(crate) fn has_less(&mut self, slot: Slot<Agent>) {
         self.become_idle(slot);
         let agent = self.agents.get(slot);
@@ -145,7 +146,7 @@ impl Centre {
         self.touch(slot);
     }
 
-    /// What an agent leaves unanswered who lets this contact ring.
+    /// Returns the RONA properties of this contact.
     pub(crate) fn unanswered(&self, slot: Slot<Contact>) -> Unanswered {
         let contact = self.contacts.get(slot);
         let medium = contact.channel.medium();
@@ -153,8 +154,8 @@ impl Centre {
         Unanswered { medium, ring_again: medium == Medium::Voice && of_queue.ring_again }
     }
 
-    /// The agent let it ring: no more calls until the agent says so, unless the queue has phones ring
-    /// again; of other media none of that medium.
+    /// Applies RONA. A missed call makes the agent not ready unless the queue sets `ring_again`;
+    /// for any other medium, only that medium is closed.
     pub(crate) fn punish_ringing(&mut self, slot: Slot<Agent>, left: Unanswered) {
         let Unanswered { medium, ring_again } = left;
         if ring_again {
@@ -163,14 +164,14 @@ impl Centre {
         if medium != Medium::Voice {
             let closed = self.agents.get(slot).closed_media;
             if closed.contains(medium) {
-                return; // By the one before.
+                return; // Already closed by an earlier miss.
             }
             self.agents.get_mut(slot).closed_media = closed.with(medium);
             self.tell_agent(slot, AgentEvent::MediumClosed { medium });
             self.touch(slot);
             return;
         }
-        // Whoever was to have a break afterwards has it, and whose phone was in another call is ready again when that is over.
+        // Keep a requested break, or a non-ACD call after which the agent becomes ready again.
         let stays = |reason: &NotReadyReason| {
             use NotReadyReason::{OtherCall, Said, Supervisor};
             matches!(reason, Said(_) | Supervisor(_) | OtherCall)
@@ -180,7 +181,7 @@ impl Centre {
         }
     }
 
-    /// Draws the number that orders idle agents.
+    /// Assigns the sequence number that orders idle agents.
     pub(crate) fn become_idle(&mut self, slot: Slot<Agent>) {
         let idle = self.next_seq();
         let now = self.clocks.now;
@@ -191,8 +192,8 @@ impl Centre {
         agent.occupancy_ppm = today.occupancy().scaled(1_000_000).unwrap_or(0) as u32;
     }
 
-    /// Counts the time since the agent's activity changed last, before it changes again. The agent comes back to be
-    /// changed.
+    /// Accounts for the time since the agent's last activity change, and returns the agent for the
+    /// next change.
     pub(crate) fn account(&mut self, slot: Slot<Agent>) -> &mut Agent {
         let now = self.clocks.now;
         if self.counts_elsewhere(slot) {

@@ -1,8 +1,8 @@
-//! Calls that agents make to customers.
+//! Outbound calls from agents to customers.
 //!
-//! Such a call is a contact that is accepted the moment it begins: nobody waits, and nobody is asked. It is with its
-//! agent until it is over or passed on; then the customer is a caller like any other. Until then only counters of its
-//! own know it.
+//! An outbound call is a contact that is accepted on creation, with no wait and no offer to answer.
+//! It stays with its agent and appears only in the outbound counters until it ends or is
+//! transferred. After a transfer the customer is treated like any other caller.
 
 use alloc::boxed::Box;
 
@@ -27,7 +27,7 @@ use crate::text::Attributes;
 use super::enqueue::NewContact;
 use super::outside_consultations::CALLED;
 
-/// A request of an agent to call a customer.
+/// An agent's request to call a customer.
 pub(crate) struct Calling {
     pub(crate) agent: AgentId,
     pub(crate) epoch: Option<SessionEpoch>,
@@ -38,7 +38,7 @@ pub(crate) struct Calling {
 }
 
 impl Calling {
-    /// Tells a repeat from another call with the same id.
+    /// Computes the fingerprint that distinguishes a retry from a different call with the same id.
     fn fingerprint(&self) -> u64 {
         let mut out = Digest::default();
         out.str("call").str(self.agent.as_str()).str(self.queue.as_str());
@@ -70,7 +70,7 @@ impl Centre {
         self.check_line_to(&number)?;
         self.check_room_for_contact()?;
         let attributes = attributes.behind(CALLED, number.as_str())?;
-        // There must be room for the number once more, if the customer has to be called back later.
+        // Leave room for a second copy of the number in case the call becomes a callback.
         attributes.behind("callback", number.as_str())?;
         let new = NewContact {
             id,
@@ -91,14 +91,15 @@ impl Centre {
         let reason = named(slot, contact, view!(self));
         self.offer(contact, Choice { agent: slot, reason, site_memory: None });
         if let Some(with) = self.contacts.get(contact).stage.engagement() {
-            // An offer is accepted in any state.
+            // Accepting never fails.
             let _ = self.accept(contact, with);
         }
         self.touch(slot);
         Ok(reply)
     }
 
-    /// The site whose connector rings the phone of an agent who can take a call now, ready or not.
+    /// Checks that an agent, ready or not, can take a call now. Returns the site whose connector
+    /// rings the agent's phone.
     fn room_for_call(&self, slot: Slot<Agent>) -> Result<Slot<crate::site::Site>, Rejection> {
         let agent = self.agents.get(slot);
         let works_at = self.agents.get(slot).live_session().map(|session| session.site);
@@ -119,8 +120,7 @@ impl Centre {
         }
     }
 
-    /// The connector of a site: an attached front end there that also speaks for agents. If there are several, the
-    /// one that asks, or else the first by name.
+    /// Returns an attached connector of `site`, preferring `asks` and then the first by name.
     pub(crate) fn connector_at(
         &self,
         site: &str,
@@ -131,19 +131,20 @@ impl Centre {
         found.cloned().ok_or_else(|| Rejection::NoConnector { site: site.into() })
     }
 
-    /// The connectors that are attached, each with its site.
+    /// Returns the attached connectors and their sites.
     pub(crate) fn connectors(&self) -> impl Iterator<Item = (&PrincipalId, &SiteId)> {
         let attached = self.ingresses.iter().filter(|(_, nodes)| !nodes.is_empty());
         attached.filter_map(|(id, _)| Some((id, self.site_of_connector(id)?)))
     }
 
-    /// The connectors that were attached once and are not now, each with its site.
+    /// Returns the previously attached connectors that are now detached, and their sites.
     pub fn gone_connectors(&self) -> impl Iterator<Item = (&PrincipalId, &SiteId)> {
         let gone = self.ingresses.iter().filter(|(_, nodes)| nodes.is_empty());
         gone.filter_map(|(id, _)| Some((id, self.site_of_connector(id)?)))
     }
 
-    /// The site of a connector, which is a front end that also speaks for agents; none: it is something else.
+    /// Returns the site of a connector, which is an ingress that also acts for agents. Returns
+    /// `None` for any other principal.
     pub fn site_of_connector(&self, id: &PrincipalId) -> Option<&SiteId> {
         let known = self.principals.by_key(id.as_str())?;
         let is_connector =
@@ -151,12 +152,12 @@ impl Centre {
         known.site.as_ref().filter(|_| is_connector)
     }
 
-    /// Whether somebody is a connector of this site.
+    /// Returns whether `id` is a connector of `site`.
     pub(crate) fn is_connector_of(&self, id: &PrincipalId, site: &SiteId) -> bool {
         self.site_of_connector(id) == Some(site)
     }
 
-    /// A call that came to nothing: there is no second try.
+    /// Closes a failed outbound call without retrying it.
     pub(crate) fn end_call(
         &mut self,
         slot: Slot<Contact>,

@@ -1,7 +1,8 @@
-//! Asking somebody outside about a customer, and leaving the customer to them.
+//! Consultations with an external party, and transfers to that party.
 //!
-//! The question is a contact of its own, as one to a colleague is. But nobody is offered it: the agent who has the customer
-//! makes a call, and has both. It ends at the latest when the agent does not have the customer any more.
+//! As with a colleague, the consultation is a separate contact, but it is not offered: the
+//! customer's agent dials out and holds both contacts. The consultation ends no later than the
+//! agent's part in the customer's contact.
 
 use super::Outcome;
 use super::enqueue::NewContact;
@@ -17,11 +18,12 @@ use crate::rejection::Rejection;
 use crate::table::Slot;
 use crate::text::Attributes;
 
-/// The attribute that has the number which an agent calls.
+/// The attribute that holds the number dialled by an agent.
 pub(super) const CALLED: &str = "to";
 
 impl Centre {
-    /// Has an agent call somebody outside. The checks of all questions are done.
+    /// Starts a consultation with an external number. The caller has done the checks common to all
+    /// consultations.
     pub(crate) fn ask_outside(
         &mut self,
         slot: Slot<Contact>,
@@ -62,20 +64,21 @@ impl Centre {
         let reason = named(with.agent, second, view!(self));
         self.offer(second, Choice { agent: with.agent, reason, site_memory: None });
         if let Some(with) = self.contacts.get(second).stage.engagement() {
-            // An offer is accepted in any state.
+            // Accepting never fails.
             let _ = self.accept(second, with);
         }
         self.touch(with.agent);
         Ok(reply)
     }
 
-    /// The refusal of what is only for a customer's call.
+    /// Returns the rejection for an operation that requires a customer's voice call.
     pub(crate) fn is_no_customers_call(&self, slot: Slot<Contact>) -> Rejection {
         let contact = self.contacts.get(slot).id.clone();
         Rejection::WrongState { contact, state: "no customer's call" }
     }
 
-    /// An agent leaves a conference. If somebody outside is in it, they have the customer from there on.
+    /// Transfers the customer to the external party in the conference, if any, when the agent
+    /// leaves.
     pub(crate) fn leave_to_outsider(&mut self, slot: Slot<Contact>, with: Engagement) {
         let asked = self.in_conference(slot).find_map(|second| {
             let second = self.contacts.get(second);
@@ -86,7 +89,8 @@ impl Centre {
         }
     }
 
-    /// Ends the questions to people outside: whoever asked does not have the customer any more.
+    /// Ends a contact's external consultations because the consulting agent no longer has the
+    /// customer.
     pub(crate) fn end_questions_outside(&mut self, slot: Slot<Contact>) {
         for consult in self.contacts.get(slot).consults().to_vec() {
             if let Some(second) = self.contacts.find(consult.as_str())
@@ -97,7 +101,7 @@ impl Centre {
         }
     }
 
-    /// Takes back a question that nobody has answered yet, and ends a call to somebody outside.
+    /// Withdraws an unanswered consultation, or ends an external one.
     pub(crate) fn end_question(&mut self, second: Slot<Contact>) {
         let question = self.contacts.get(second);
         if !question.stage.is_live() {

@@ -1,4 +1,4 @@
-//! Passwords: people are invited, and choose one.
+//! Invitations and passwords.
 
 use alloc::vec::Vec;
 
@@ -17,7 +17,7 @@ use crate::ssh_key::PublicKey;
 use crate::time::LogTime;
 
 impl Centre {
-    /// Lets a person choose a password. Forgets invitations that are over, for which it looks at all.
+    /// Invites a user to choose a password. Also scans all invitations to remove expired ones.
     pub(super) fn invite(
         &mut self,
         principal: PrincipalId,
@@ -42,7 +42,7 @@ impl Centre {
         let count = self.invitations.len() - over.len() + 1;
         limit("invitations of people", count, limits::INVITATIONS_MAX)?;
         over.into_iter().for_each(|slot| drop(self.invitations.remove(slot)));
-        // Clocks differ, so an invitation that is a little too long is not refused.
+        // Clamp the expiry to allow for clock skew.
         let longest = if self.replay { expires } else { now.plus(limits::INVITATION_MAX) };
         let expires = expires.min(longest);
         let invited = principal.clone();
@@ -51,14 +51,14 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Takes the password that a person has chosen by an invitation.
+    /// Sets a user's password by redeeming an invitation.
     pub(super) fn set_password(
         &mut self,
         principal: &PrincipalId,
         key: &PublicKey,
         hash: Option<PasswordHash>,
     ) -> Outcome {
-        // Only the audit trail goes without.
+        // The hash is absent only in audit entries.
         let hash = hash.ok_or_else(of_another_kind)?;
         let invitation = self.invitation(key, self.certificates_now());
         let invitation = invitation.filter(|known| known.principal == *principal && !known.used);
@@ -84,8 +84,10 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Forgets the password and the invitations of a person, and ends their sessions: whoever knew the password may have
-    /// one. Those that hang on an SSH key or on the OpenID provider go on. Whether there was anything.
+    /// Removes a user's password and invitations, and returns whether anything was removed.
+    ///
+    /// Also ends the user's sessions, which anyone who knew the password could hold. Sessions based
+    /// on an SSH key or on the OpenID provider continue.
     pub(super) fn drop_password(&mut self, principal: &PrincipalId) -> bool {
         let had_sessions = self.end_sessions(|session| {
             session.principal == *principal && session.ssh_key.is_none() && !session.vouched

@@ -1,4 +1,4 @@
-//! Phones of agents: whose they are, when front ends have to ring them, and who listens in.
+//! Agent phones: assignment, ringing and supervisor monitoring.
 
 use alloc::boxed::Box;
 
@@ -18,7 +18,7 @@ use crate::table::Slot;
 use crate::text::Label;
 
 impl Centre {
-    // -- Whose they are -----------------------------------------------------------------------------
+    // -- Assignment -------------------------------------------------------------------------------
 
     pub(crate) fn put_phone(
         &mut self,
@@ -49,7 +49,7 @@ impl Centre {
                 what: "whoever works with a phone alone has one",
             });
         }
-        // An offer is accepted as it was made: otherwise its phone would ring twice, or never.
+        // The mode must not change during an offer, or the phone would ring twice or not at all.
         let is_ringing = |contact: &Slot<Contact>| {
             let contact = self.contacts.get(*contact);
             let is_call = contact.channel.medium() == Medium::Voice;
@@ -64,13 +64,13 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    // -- When they ring -----------------------------------------------------------------------------
+    // -- Ringing ----------------------------------------------------------------------------------
 
-    /// Has the agent's phone rung: for an offer if the agent accepts it by picking up, and otherwise when it is
-    /// accepted.
+    /// Asks the ingress to ring the agent's phone: on offer for a phone-only agent, otherwise on
+    /// accept.
     pub(crate) fn ring(&mut self, slot: Slot<Contact>, with: Engagement, answers: bool) {
         let (agent, contact) = (self.agents.get(with.agent), self.contacts.get(slot));
-        // Whoever asks somebody outside is on the phone already.
+        // An agent in an external consultation is already on the phone.
         let is_call = contact.channel.medium() == Medium::Voice && !contact.asks_outside();
         if !is_call || agent.has_phone_alone() != answers {
             return;
@@ -80,9 +80,9 @@ impl Centre {
         self.tell_contact(slot, ContactEvent::Ring { token, agent, phone, answers });
     }
 
-    // -- Other calls --------------------------------------------------------------------------------
+    // -- Non-ACD calls ----------------------------------------------------------------------------
 
-    /// The phone is in a call that is no contact: until it is over, the agent is not ready.
+    /// Makes the agent not ready for the duration of a non-ACD call.
     pub(crate) fn begin_other_call(&mut self, slot: Slot<Agent>) {
         let agent = self.agents.get_mut(slot);
         agent.phone_in_use = true;
@@ -93,7 +93,8 @@ impl Centre {
         }
     }
 
-    /// Ends the other call on an agent's phone. An agent who is not ready for another reason stays not ready.
+    /// Ends a non-ACD call on an agent's phone. An agent who is not ready for another reason stays
+    /// not ready.
     pub(crate) fn end_other_call(&mut self, slot: Slot<Agent>) {
         let other_call = Some(NotReadyReason::OtherCall);
         let agent = self.agents.get_mut(slot);
@@ -105,7 +106,7 @@ impl Centre {
                 Some(other) if !is_pending => self.set_not_ready(slot, other),
                 _ => self.set_ready(slot),
             },
-            // Whoever is gone is told when back.
+            // A disconnected agent is notified on reconnecting.
             Presence::Unreachable { before, .. } if is_pending || *before == other_call => {
                 let agent = self.agents.get_mut(slot);
                 agent.pending = agent.pending.take().filter(|_| !is_pending);
@@ -117,12 +118,12 @@ impl Centre {
         }
     }
 
-    /// Whether an agent is not ready because of such a call, or will not be when free.
+    /// Returns whether a non-ACD call is the agent's current or pending not-ready reason.
     pub(crate) fn is_kept_by_call(&self, slot: Slot<Agent>) -> bool {
         self.away_for(slot).contains(&Some(&NotReadyReason::OtherCall))
     }
 
-    /// Why an agent is not ready now, and will not be when free.
+    /// Returns an agent's current and pending not-ready reasons.
     pub(crate) fn away_for(&self, slot: Slot<Agent>) -> [Option<&NotReadyReason>; 2] {
         let agent = self.agents.get(slot);
         let now = match &agent.presence {
@@ -133,8 +134,10 @@ impl Centre {
         [now, agent.pending.as_ref()]
     }
 
-    /// Whether the agent's phone is in such a call. Without its connector nobody would say that it is over, so the agent's
-    /// word counts then, as it does at a phone outside, which no connector watches.
+    /// Returns whether the agent's phone is in a non-ACD call.
+    ///
+    /// Always `false` if the phone's connector is gone or the phone is external. No connector would
+    /// report the end of the call, so the agent's own status applies.
     pub(crate) fn is_on_other_call(&self, slot: Slot<Agent>) -> bool {
         let agent = self.agents.get(slot);
         if self.goes_by(4) && agent.rings().is_some_and(Phone::is_outside) {
@@ -147,7 +150,7 @@ impl Centre {
 
     // -- Supervisors --------------------------------------------------------------------------------
 
-    /// Has a supervisor hear a conversation. It is the front end that does it: nothing changes here.
+    /// Asks the ingress to let a supervisor monitor, whisper or barge. Changes no state.
     pub(crate) fn overhear(
         &mut self,
         principal: &PrincipalId,
@@ -172,8 +175,10 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Has somebody hear a recording. The contact may be long forgotten here: the node that was asked has found the
-    /// reference, and the site before its colon says who has the files.
+    /// Asks a connector to play a recording on `phone`.
+    ///
+    /// The contact may have left the state long ago. The receiving node has resolved the reference,
+    /// whose prefix before the colon names the site that holds the files.
     pub(crate) fn play_recording(
         &mut self,
         principal: &PrincipalId,
@@ -195,7 +200,7 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Tells who wants to listen whether their phone rings. Nothing changes here.
+    /// Notifies a listener of whether their phone is ringing. Changes no state.
     pub(crate) fn listener_called(
         &mut self,
         contact: ContactId,

@@ -1,7 +1,7 @@
-//! Calls that agents promise to customers.
+//! Callbacks scheduled by agents.
 //!
-//! Each is a callback of its own, which stands whatever becomes of the contact at hand. It waits until its time, then for
-//! the agent who has promised it, and then for anybody who serves the queue.
+//! Each is a separate contact, independent of the current one. It waits until its due time, then
+//! for the agent who scheduled it, and then for any agent of the queue.
 
 use alloc::string::String;
 
@@ -19,7 +19,7 @@ use crate::table::Slot;
 use crate::time::LogTime;
 
 impl Centre {
-    /// Promises a call to the customer whom an agent has.
+    /// Schedules a callback to an agent's current customer.
     pub(crate) fn call_back_at(
         &mut self,
         slot: Slot<Contact>,
@@ -42,14 +42,14 @@ impl Centre {
         }
         let (head_start, wait) = (config.head_start(contact.priority), config.preferred_wait);
         let later = self.time_of_callback(Some(at))?;
-        // The customer would wait for the call in vain.
+        // The queue is closed at that time, so the customer would wait in vain.
         if self.goes_by(4) && later.is_some_and(|at| self.opens(contact.queue, at) > at) {
             return Err(self.is_closed(contact.queue));
         }
         self.check_room_for_contact()?;
         let number = match (&number, contact.channel) {
             (Some(number), _) => Some(String::from(number.as_str())),
-            // That of a callback stands elsewhere.
+            // A callback reads its number from a different attribute.
             (None, Channel::Outgoing) => contact.attributes.value(CALLED),
             (None, _) => None,
         };
@@ -74,9 +74,9 @@ impl Centre {
         let agent = self.agents.get(with.agent).id().clone();
         let (promised, reply) = self.create_contact(new);
         let promise = self.contacts.get_mut(promised);
-        // No hang-up takes it back.
+        // A hang-up must not cancel the callback.
         promise.callback_mut().had_called = true;
-        // It has what was known of the customer before they were erased.
+        // The callback copies the customer's data, so it inherits any erasure.
         promise.details_mut().erased = erased;
         self.prefer(promised, agent, later.unwrap_or(self.clocks.now).plus(wait));
         match later {
@@ -87,7 +87,8 @@ impl Centre {
     }
 }
 
-/// Tells a repeated promise from another contact with the same id.
+/// Computes the fingerprint that distinguishes a retried callback request from a different contact
+/// with the same id.
 pub(super) fn promise_fingerprint(
     contact: &ContactId,
     at: LogTime,

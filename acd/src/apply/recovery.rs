@@ -1,4 +1,4 @@
-//! A new beginning with one node, after a loss of the quorum or from a backup.
+//! Recovery from a single node, after quorum loss or from a backup.
 
 use alloc::vec::Vec;
 
@@ -15,33 +15,37 @@ use crate::reply::Reply;
 use crate::site::{Node, NodeHome, NodeRole};
 use crate::table::Slot;
 
-/// The rules since which a cluster can begin anew, and by which it goes at least afterwards
-/// (`Command::since` has why).
+/// The feature level that introduced recovery, and the minimum level afterwards. See
+/// `Command::since` for the reason.
 const RULES_OF_RECOVERY: u32 = 2;
 
 impl Centre {
-    /// The number a node gets with which a restored cluster begins: none that was given before the
-    /// backup, nor, if those left out are enough, after it.
+    /// Returns the id for the first node of a restored cluster. It was not assigned before the
+    /// backup, nor after it provided that enough ids are skipped.
     pub fn node_to_begin_with(&self) -> NodeId {
         NodeId(self.last_node.saturating_add(NODES_LEFT_OUT).saturating_add(1))
     }
 
-    /// Leaves out the numbers that were drawn after the last entry that is known here. Phones still talk by
-    /// these offers, and a second offer with such a number would be taken for theirs. This is no command, as
-    /// it is a part of the state with which the cluster begins anew.
+    /// Skips the sequence numbers that may have been assigned after the last known entry.
+    ///
+    /// Calls may still be in progress under those offer tokens, and a new offer with the same token
+    /// would be confused with them. This is not a command because it is part of the recovered
+    /// cluster's initial state.
     pub fn leave_out_numbers(&mut self) {
         self.last_seq.0 = self.last_seq.0.saturating_add(NUMBERS_LEFT_OUT);
     }
 
-    /// Ends live contacts without a record of them, before the state of a backup begins anew: their customers were erased
-    /// since. This is no command, as the log of the new beginning is not to name them either.
+    /// Closes live contacts without a record before a backup is restored, because their customers
+    /// have since been erased.
+    ///
+    /// This is not a command because the new epoch's log must not mention them either.
     pub fn leave_out(&mut self, is_left_out: impl Fn(&Contact) -> bool) {
         let mut contacts: Vec<Slot<Contact>> = self.contacts.slots().collect();
         contacts.retain(|slot| is_left_out(self.contacts.get(*slot)));
         contacts.sort_by_key(|slot| self.contacts.get(*slot).seq);
         let events = core::mem::take(&mut self.events);
         for slot in contacts {
-            // A contact that closes takes its consultations along.
+            // Closing a contact also closes its consultations.
             let Some(contact) = self.contacts.try_get(slot) else { continue };
             match contact.stage {
                 Stage::Connected { .. } | Stage::Held { .. } => {
@@ -60,8 +64,9 @@ impl Centre {
         self.events = events;
     }
 
-    /// Whether this is the new node of a new beginning, which is no member before. Only the cluster's
-    /// authority gives certificates to nodes, and none for a number that was never given.
+    /// Returns whether `principal` is the new first node of a recovery, which is not yet a member.
+    ///
+    /// Only the cluster's CA issues node certificates, and never for an unassigned id.
     pub(super) fn begins_anew(&self, principal: &PrincipalId, command: &Command) -> bool {
         match command {
             Command::Cluster(ClusterCommand::Recovered { node, .. }) => {
@@ -95,10 +100,11 @@ impl Centre {
         };
         let site = self.site_to_join(site, NodeRole::Voter)?;
 
-        // Who began it and who was cut off for it are gone, and one node that is cut off is none.
+        // The drill's initiator and isolated nodes are gone, and a single node cannot be
+        // partitioned.
         self.close_drill(node);
 
-        // Nothing that was connected to any node is: also this one has been off.
+        // All connections are gone, including this node's, since it was down too.
         let present: Vec<NodeId> = self.nodes.keys().copied().collect();
         for other in present {
             self.lose_node(other);
@@ -117,10 +123,10 @@ impl Centre {
             self.events.push(Event::TokenEnded { token });
         }
 
-        // Who changed something then may not be who does now.
+        // Write access granted before the recovery may no longer be appropriate.
         self.elevations.clear();
         self.end_sessions(|_| true);
-        // They may have been used, too.
+        // Invitations may have been redeemed in the lost entries.
         let invitations: Vec<_> = self.invitations.slots().collect();
         invitations.into_iter().for_each(|slot| drop(self.invitations.remove(slot)));
 

@@ -1,4 +1,4 @@
-//! The roster: agents are created, changed, deleted, and moved between queues.
+//! The roster: creating, updating, deleting and moving agents.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
@@ -26,14 +26,14 @@ impl Centre {
         self.revised(ObjectKind::Agent, id.as_str(), revision)
     }
 
-    /// Creates or changes an agent, and does not say so yet.
+    /// Creates or updates an agent without emitting its revision.
     pub(crate) fn configure_agent(
         &mut self,
         config: AgentConfig,
         expected: Option<Revision>,
     ) -> Result<Slot<Agent>, Rejection> {
         let mut config = config.normalise()?;
-        // The tables' own ids: the whole roster shares the texts.
+        // Intern the ids so that the whole roster shares the strings.
         config.home_site = self.sites.get(self.find_site(&config.home_site)?).id().clone();
         for (skill, _) in &mut config.skills {
             let known = self.skills.by_key(skill.as_str());
@@ -74,7 +74,7 @@ impl Centre {
         self.revised(ObjectKind::Agent, id.as_str(), revision)
     }
 
-    /// Checks that these queues exist, and shares the texts of their ids.
+    /// Checks that the queues exist, and interns their ids.
     fn check_assignments(&self, queues: &mut [Assignment]) -> Result<(), Rejection> {
         for assignment in queues {
             let slot = self.find_queue(&assignment.queue)?;
@@ -154,7 +154,7 @@ impl Centre {
         Ok(Reply::Revised { revision: self.agents.get(slot).revision })
     }
 
-    /// Back to the usual queues.
+    /// Ends a temporary move, returning the agent to the roster's queues.
     pub(crate) fn end_move(&mut self, slot: Slot<Agent>) {
         let agent = self.agents.get_mut(slot);
         if agent.moved.take().is_none() {
@@ -167,7 +167,7 @@ impl Centre {
         self.reclassify(slot);
     }
 
-    /// An agent who serves a queue that goes away serves its successor, at the better grade.
+    /// Reassigns an agent from a deleted queue to its successor, keeping the better grade.
     pub(crate) fn replace_assignment(&mut self, slot: Slot<Agent>, from: &QueueId, to: &QueueId) {
         let agent = self.agents.get(slot);
         let serves = |queues: &[Assignment]| queues.iter().any(|a| a.queue == *from);
@@ -194,7 +194,7 @@ fn redirect(queues: &[Assignment], from: &QueueId, to: &QueueId) -> Vec<Assignme
         Assignment { queue: queue.clone(), grade: a.grade }
     });
     let mut renamed: Vec<Assignment> = renamed.collect();
-    // By queue, then grade: the better one stays.
+    // Sorted by queue, then grade, so deduplication keeps the better grade.
     renamed.sort();
     renamed.dedup_by(|b, a| a.queue == b.queue);
     renamed

@@ -1,4 +1,4 @@
-//! Limits of people and programs: what they may steer. [`Scope`] says what is within one.
+//! Scope checks, which restrict what users and integrations may manage. See [`Scope`].
 
 use alloc::borrow::Cow;
 
@@ -13,8 +13,11 @@ use crate::roles::{FOR_CUSTOMERS, Roles, UNLIMITED};
 use crate::scope::Scope;
 
 impl Centre {
-    /// The limit of a principal, and of their keys, for what needs one of the roles `needed`. None: there is no limit, or they
-    /// have none of these roles. A limit of their own applies to all their roles, whatever groups they are in.
+    /// Returns the scope that restricts a principal and its API keys in operations that need one of
+    /// the `needed` roles.
+    ///
+    /// Returns `None` if the principal is unrestricted or has none of these roles. A principal's
+    /// own scope applies to all its roles, regardless of groups.
     pub fn limit_of(&self, principal: &PrincipalId, needed: Roles) -> Option<Cow<'_, Scope>> {
         let known = self.by_hand(principal);
         let scope = match known.and_then(|known| known.scope.as_deref()) {
@@ -28,14 +31,16 @@ impl Centre {
         (!self.holds_any(principal, UNLIMITED)).then_some(scope)
     }
 
-    /// Whether a live contact is within a limit.
+    /// Returns whether a live contact is within `scope`.
     pub fn covers(&self, scope: &Scope, contact: &Contact) -> bool {
         let with = contact.stage.engagement().map(|with| self.agents.get(with.agent));
         scope.has_contact(self.queues.get(contact.queue).id(), with)
     }
 
-    /// Refuses what is beyond the limit of a principal who has the role for it. What somebody does as an agent, as a front end
-    /// for its own customers, or for themselves is never beyond it.
+    /// Rejects a command outside the scope of a principal that has the required role.
+    ///
+    /// Scopes never restrict what principals do as an agent, as an ingress for their own contacts,
+    /// or for themselves.
     pub(crate) fn check_limit(
         &self,
         principal: &PrincipalId,
@@ -57,7 +62,7 @@ impl Centre {
         }
     }
 
-    /// The same for an arrival, of which there are great numbers.
+    /// Fast path of `check_limit` for arrivals.
     pub(crate) fn check_limit_of_front_end(
         &self,
         principal: &PrincipalId,
@@ -71,8 +76,10 @@ impl Centre {
         }
     }
 
-    /// Whether a limit has the object of a command. Of one that does not exist the command itself says so. The state has
-    /// forgotten most contacts that are closed: the node has looked at their records.
+    /// Returns whether `scope` covers a command's subject.
+    ///
+    /// An unknown subject passes, and the command itself reports it. Most closed contacts are no
+    /// longer in the state; the node has checked their records.
     fn covers_subject(&self, scope: &Scope, subject: Subject<'_>) -> bool {
         match subject {
             Subject::Contact(id) => {
@@ -87,7 +94,8 @@ impl Centre {
         }
     }
 
-    /// Whether a limit allows where a command moves a contact or an agent, if it does.
+    /// Returns whether `scope` allows the destination of a command that moves a contact or an
+    /// agent.
     fn covers_destination(&self, scope: &Scope, command: &Command) -> bool {
         match command {
             Command::Contact(ContactCommand::Move { to, .. }) => scope.has_queue(to),
@@ -100,7 +108,7 @@ impl Centre {
             }) => {
                 let moved = self.agents.by_key(agent.as_str());
                 moved.is_none_or(|agent| {
-                    // Whoever has borrowed an agent cannot keep them.
+                    // A supervisor cannot make a borrowed agent's move permanent.
                     let (leads, from) = match duration {
                         Some(_) => (scope.leads(agent), (agent.queues(), agent.home_site())),
                         None => (
@@ -116,8 +124,8 @@ impl Centre {
     }
 }
 
-/// Whether a limit allows this change of an agent's queues and site. Supervisors who lead the agent may take them out of any
-/// queue; others who have the agent may change only their own queues.
+/// Returns whether `scope` allows this change of an agent's queues and site. Supervisors who lead
+/// the agent may remove the agent from any queue; others may change only their own queues.
 fn may_move(
     scope: &Scope,
     agent: &Agent,

@@ -1,5 +1,4 @@
-//! The end of every command: matching, then the timers of what changed; and of every entry: the
-//! hashes.
+//! Post-processing: matching and timer updates after each command, and hashing after each entry.
 
 use alloc::vec::Vec;
 
@@ -14,14 +13,15 @@ use crate::table::Slot;
 use crate::timers::Owner;
 
 impl Centre {
-    /// Matches everything that became matchable. First the agents who became free for something,
-    /// longest idle first: for as long as there is a contact for such an agent, the best of them
-    /// goes to the agent who is best for it, who may be another of those that are free. Then the
-    /// contacts that began to wait or whose demand changed, in the order of their places, each to
-    /// its best agent.
+    /// Performs all matches that have become possible.
     ///
-    /// Before a command no waiting contact and free agent fit each other; afterwards none do
-    /// again. So only what changed needs to be looked at.
+    /// Newly available agents come first, longest idle first. While such an agent has a matching
+    /// contact, the best contact is offered to its own best agent, who may be a different one. Then
+    /// each contact that began waiting or changed its demand is offered to its best agent, in queue
+    /// order.
+    ///
+    /// Between commands no waiting contact matches any available agent, so only what changed needs
+    /// to be examined.
     pub(crate) fn settle(&mut self) {
         let mut gained = core::mem::take(&mut self.gained);
         self.refresh_touched(&mut gained);
@@ -37,7 +37,7 @@ impl Centre {
                 }
             }
             let mut contacts = core::mem::take(&mut self.to_match);
-            // Some may have been closed, or offered to an agent, since they were noted.
+            // Some may have been closed or offered since they were marked.
             contacts.retain(|c| self.contacts.try_get(*c).is_some());
             contacts.sort_unstable_by_key(|c| self.contacts.get(*c).place());
             contacts.dedup();
@@ -49,18 +49,18 @@ impl Centre {
             }
             contacts.clear();
             if self.to_match.is_empty() {
-                self.to_match = contacts; // Keeps its memory.
+                self.to_match = contacts; // Reuse the allocation.
             }
             self.refresh_touched(&mut gained);
         }
-        self.gained = gained; // Keeps its memory.
+        self.gained = gained; // Reuse the allocation.
         self.finish_drains();
         if core::mem::take(&mut self.forget_classes) {
             self.matcher.forget_empty();
         }
     }
 
-    /// Offers a waiting contact to the best agent who is free for it, if there is one.
+    /// Offers a waiting contact to the best available agent, if any.
     fn offer_to_best(&mut self, contact: Slot<Contact>) {
         if let Some(choice) = self.matcher.best_agent(contact, view!(self))
             && !self.waits_for_line(contact)
@@ -78,8 +78,8 @@ impl Centre {
         }
     }
 
-    /// Brings the matcher up to date with the agents that changed, in the order of their
-    /// numbers. Adds those who became free for something.
+    /// Updates the matcher for the changed agents in sequence order, adding those who gained
+    /// availability to `gained`.
     fn refresh_touched(&mut self, gained: &mut Vec<Slot<Agent>>) {
         while !self.touched.is_empty() {
             let mut touched = core::mem::take(&mut self.touched);
@@ -95,13 +95,13 @@ impl Centre {
                 }
             }
             if self.touched.is_empty() {
-                self.touched = touched; // Keeps its memory.
+                self.touched = touched; // Reuse the allocation.
                 break;
             }
         }
     }
 
-    /// Brings the matcher up to date with one agent; whether the agent became free for something.
+    /// Updates the matcher for one agent. Returns whether the agent gained availability.
     pub(crate) fn refresh(&mut self, slot: Slot<Agent>, reclassify: bool) -> bool {
         self.share_phone(slot);
         if self.agents.get(slot).live_session().is_none() {
@@ -120,7 +120,8 @@ impl Centre {
         gained
     }
 
-    /// Tells the matcher what an agent can take now; whether there is anything that the agent could not before.
+    /// Updates an agent's open media and rank in the matcher. Returns whether any medium is newly
+    /// open.
     pub(crate) fn stand(&mut self, slot: Slot<Agent>) -> bool {
         let agent = self.agents.get(slot);
         let Some(session) = agent.live_session() else { return false };
@@ -129,7 +130,7 @@ impl Centre {
         self.matcher.stand(slot, standing)
     }
 
-    /// The class of agents that an agent with a session belongs to.
+    /// Returns the supply class of an agent who has a session.
     pub(crate) fn supply_key(&self, slot: Slot<Agent>) -> SupplyKey {
         let agent = self.agents.get(slot);
         let site = match agent.session {
@@ -140,8 +141,10 @@ impl Centre {
         SupplyKey::of(agent, site, local_only, &self.queues, &self.skills)
     }
 
-    /// Contacts that waited for this agent only are reviewed, but for those of these media:
-    /// nobody waits for somebody who is not there, cannot be reached, or no longer takes the like.
+    /// Re-evaluates the contacts waiting for this agent alone, except reachable ones in the media
+    /// `but`.
+    ///
+    /// No contact may wait for an agent who is gone, is unreachable or no longer takes its medium.
     fn release_waiting_for(&mut self, agent: Slot<Agent>, but: Media) {
         for contact in self.matcher.waiting_for(agent) {
             let waiting = self.contacts.get(contact);
@@ -152,7 +155,7 @@ impl Centre {
         }
     }
 
-    /// Draining sites whose agents have nothing left are drained.
+    /// Marks draining sites as drained once their agents have no work left.
     fn finish_drains(&mut self) {
         if self.to_finish.is_empty() {
             return;
@@ -166,10 +169,10 @@ impl Centre {
                 self.set_site_state(slot, SiteState::Drained);
             }
         }
-        self.to_finish = sites; // Keeps its memory: nothing of the above notes a site.
+        self.to_finish = sites; // Reuse the allocation; the loop adds no sites.
     }
 
-    /// Says and sets a site's state. What follows from it is the caller's business.
+    /// Sets a site's state and emits the event. The caller handles the consequences.
     pub(crate) fn set_site_state(&mut self, slot: Slot<crate::site::Site>, state: SiteState) {
         let site = self.sites.get_mut(slot);
         site.state = state;
@@ -177,17 +180,17 @@ impl Centre {
         self.events.push(Event::Site { site, state });
     }
 
-    /// Notes an agent whose standing may have changed.
+    /// Marks an agent whose availability or rank may have changed.
     pub(crate) fn touch(&mut self, agent: Slot<Agent>) {
         self.touched.push((agent, false));
     }
 
-    /// Notes an agent whose class may have changed too.
+    /// Marks an agent whose class may also have changed.
     pub(crate) fn reclassify(&mut self, agent: Slot<Agent>) {
         self.touched.push((agent, true));
     }
 
-    /// Brings the timers in line with what changed.
+    /// Updates the timers of all changed entities.
     pub(crate) fn schedule_changed(&mut self) {
         let timers = &mut self.timers;
         let mut set = |owner, slot: usize, seq, review, deadline| {
@@ -217,10 +220,9 @@ impl Centre {
         });
     }
 
-    /// Hashes what changed longest ago in each table, if more than `Entity::UNHASHED_MAX` wait
-    /// there.
+    /// Hashes the oldest changes in each table that has more than `Entity::UNHASHED_MAX` pending.
     pub(crate) fn hash_changed(&mut self) {
-        // These tables have no timers. Changes in the others were noted with their timers, after
+        // These tables have no timers. Changes to the others were collected with their timers after
         // each command.
         self.skills.each_changed(|_, _| {});
         self.principals.each_changed(|_, _| {});
@@ -246,8 +248,8 @@ impl Centre {
     }
 }
 
-/// The standing of an agent who is there, at a site that takes offers or does not; `by_load`: who has less to
-/// do comes first.
+/// Computes a connected agent's open media and rank. With `by_load`, agents with fewer contacts
+/// rank first.
 pub(crate) fn standing(agent: &Agent, takes_offers: bool, by_load: bool) -> Standing {
     let load = agent.load().into_iter().fold(0, u8::saturating_add);
     Standing {

@@ -1,4 +1,4 @@
-//! People sign in and out.
+//! User sign-in and sign-out.
 
 use alloc::vec::Vec;
 
@@ -18,14 +18,14 @@ use crate::text::Label;
 use crate::time::{LogTime, Millis};
 
 impl Centre {
-    /// Opens a session, if the person gets one. Forgets those that are over, for which it looks at all.
+    /// Opens a session if one is requested. Also scans all sessions to remove expired ones.
     pub(super) fn sign_in(
         &mut self,
         principal: &PrincipalId,
         way: Label,
         session: Option<NewSession>,
     ) -> Outcome {
-        // For the audit trail only.
+        // Only recorded in the audit log.
         let Some(session) = session else { return Ok(Reply::Done) };
         let NewSession { key, expires, ssh_key, vouched } = session;
         if !key.is_session() {
@@ -37,7 +37,7 @@ impl Centre {
             return Err(Rejection::OutOfRange { what: "end of a session", value, min, max });
         }
         if let Some(ssh_key) = &ssh_key {
-            // It may have been revoked since OpenSSH asked.
+            // The key may have been revoked since OpenSSH checked it.
             let found = self.admitted_by(ssh_key, now);
             if found.is_none_or(|found| found.principal != *principal) {
                 return Err(unknown("SSH key", ssh_key.as_str()));
@@ -64,7 +64,7 @@ impl Centre {
         if makes_room {
             self.events.push(Event::Identity { principal: principal.clone(), revoked: true });
         }
-        // Clocks differ, so a session that is a little too long is not refused.
+        // Clamp the expiry to allow for clock skew.
         let longest = if self.replay { expires } else { now.plus(limits::SESSION_MAX) };
         self.sign_ins.insert(SignInSession {
             key,
@@ -90,7 +90,8 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Forgets the sessions that are over, once a minute: an agent's must not be good again with the next contact.
+    /// Removes ended sessions once a minute, so that an agent's session cannot become valid again
+    /// with the next contact.
     pub(super) fn forget_ended_sessions(&mut self) {
         let minute = |at: LogTime| at.0 / Millis::minutes(1).0;
         let now = self.certificates_now();
@@ -102,7 +103,7 @@ impl Centre {
         }
     }
 
-    /// Ends sessions. Whether there were any.
+    /// Ends the sessions that match `ends`. Returns whether there were any.
     pub(super) fn end_sessions(&mut self, ends: impl Fn(&SignInSession) -> bool) -> bool {
         let all = self.sign_ins.slots();
         let gone: Vec<_> = all.filter(|slot| ends(self.sign_ins.get(*slot))).collect();
@@ -112,7 +113,7 @@ impl Centre {
     }
 }
 
-/// The refusal of a session instead of a key, or the other way round.
+/// Returns the rejection for a key of the wrong kind, such as a session key in place of an SSH key.
 pub(super) fn of_another_kind() -> Rejection {
     Rejection::Malformed { what: "the key is of another kind".into() }
 }

@@ -1,11 +1,12 @@
-//! Sites: what the leader observes, and what operators decide.
+//! Site states, driven by the leader's failure detector and by operators.
 //!
 //! ```text
 //! Active ⇄ Suspect → Lost → Returning → Active
 //! Active → Draining → Drained → Active
 //! ```
-//! A loss supersedes everything; a drain outlives it, so that a site that was to be empty does
-//! not fill up when it comes back.
+//!
+//! Loss overrides every other state. A drain survives a loss, so that a site that should be empty
+//! does not take work when it returns.
 
 use alloc::vec::Vec;
 
@@ -66,7 +67,8 @@ impl Centre {
             }
             SiteCommand::Lost { site } => {
                 let slot = self.find_site(&site)?;
-                // Also a drained one that was switched off: its cordon must not lift by itself.
+                // Includes a drained site that was shut down: its cordon must not lift
+                // automatically.
                 if self.sites.get(slot).state != SiteState::Lost {
                     self.lose_site(slot);
                 }
@@ -74,11 +76,11 @@ impl Centre {
             }
             SiteCommand::CaughtUp { site } => self.caught_up(&site),
             SiteCommand::DeclareLost { site, expected } => {
-                // The leader cannot tell a lost site from one that is cut off. An operator can.
+                // Only an operator can distinguish a failed site from a partitioned one.
                 let slot = self.revise_site(&site, expected, |state| {
                     state != SiteState::Lost || self.goes_by(3)
                 })?;
-                // Connectors that are heard say themselves whom they have on the line.
+                // Attached connectors report their own calls.
                 let gone = self.gone_connectors_of(&site);
                 if self.sites.get(slot).state != SiteState::Lost {
                     self.lose_site(slot);
@@ -86,7 +88,8 @@ impl Centre {
                 self.sites.get_mut(slot).island_until = None;
                 self.give_up_calls(&gone);
                 if self.goes_by(3) {
-                    // Nodes may need 20 s to notice that a connector is gone, and one that lives to find another node.
+                    // Nodes may take 20 s to detect a lost connector, and a live connector as long
+                    // to fail over.
                     let known = self.clocks.now.plus(limits::CALLBACKS_LEFT_AFTER);
                     self.sites.get_mut(slot).calls_over = Some(known);
                 }
@@ -101,7 +104,7 @@ impl Centre {
                 let now = self.clocks.now;
                 let at = self.sites.get_mut(slot);
                 if at.options.island.is_some() {
-                    // It may be cut off already, and not hear of this.
+                    // The site may already be partitioned and never see the drain.
                     at.island_until = at.island_until.max(Some(now));
                 }
                 at.drain = Some(Drain {
@@ -145,13 +148,14 @@ impl Centre {
         gone.map(|(id, _)| id.clone()).collect()
     }
 
-    /// Whether it is time to give up the calls of a site that an operator has declared lost, if its connectors are gone.
+    /// Gives up the calls of a declared-lost site's detached connectors once the grace period ends.
+    /// Returns whether it was due.
     fn end_calls(&mut self, slot: Slot<Site>) -> bool {
         let site = self.sites.get(slot);
         if site.calls_over.is_none_or(|at| at > self.clocks.now) {
             return false;
         }
-        // A drained one whose nodes answer does not stay lost.
+        // A drained site whose nodes respond does not stay in the lost state.
         let gone = match site.state.is_out() {
             true => self.gone_connectors_of(site.id()),
             false => Vec::new(),
@@ -161,7 +165,7 @@ impl Centre {
         true
     }
 
-    /// Checks revision and state before an operator's decision about a site.
+    /// Checks a site's revision and state before an operator action.
     fn revise_site(
         &self,
         id: &SiteId,
@@ -186,8 +190,8 @@ impl Centre {
         Reply::Revised { revision }
     }
 
-    /// The leader began to hear nothing of a site, or heard of it again. It is noted in every
-    /// state, and changes one.
+    /// Records that the leader lost or regained contact with a site. The flag is set in every
+    /// state, but only state `from` transitions.
     fn observe(&mut self, id: &SiteId, silent: bool, from: SiteState, to: SiteState) -> Outcome {
         let slot = self.find_site(id)?;
         self.sites.get_mut(slot).silent = silent;
@@ -199,7 +203,7 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Sets a site's state; its agents get offers, or none any longer.
+    /// Moves a site to `state` and updates the availability of its agents.
     pub(crate) fn enter_site_state(&mut self, slot: Slot<Site>, state: SiteState) {
         let site = self.sites.get(slot);
         let (before, was_local_only) = (site.state, site.is_local_only(self.version));
@@ -210,7 +214,7 @@ impl Centre {
             self.reclassify_site(slot);
         }
         if matches!(state, SiteState::Active | SiteState::Draining) {
-            // Its front ends come to the cluster as soon as that has all of its island.
+            // Its ingresses rejoin the cluster as soon as the island is fully merged.
             let soon = self.clocks.now.plus(limits::ISLAND_BACK_WITHIN);
             let is_back = matches!(before, SiteState::Lost | SiteState::Returning { .. });
             let site = self.sites.get_mut(slot);
@@ -233,7 +237,8 @@ impl Centre {
         }
     }
 
-    /// A city went out of service: whoever has a plan about another one has to look again at who is left.
+    /// Increments the other sites' revisions when a site goes out of service, because plans about
+    /// them assumed its capacity.
     fn revise_others(&mut self, out: Slot<Site>) {
         let mut others: Vec<Slot<Site>> = self.sites.slots().filter(|slot| *slot != out).collect();
         others.sort_by(|a, b| self.sites.get(*a).id().cmp(self.sites.get(*b).id()));
@@ -242,7 +247,7 @@ impl Centre {
         }
     }
 
-    /// Contacts that wait for agents at a site that is out may leave it.
+    /// Lets contacts waiting for local agents at an out-of-service site spill to other sites.
     fn spill_from(&mut self, site: Slot<Site>) {
         let mut contacts: Vec<Slot<Contact>> = self.contacts.slots().collect();
         contacts.retain(|slot| {
@@ -257,16 +262,18 @@ impl Centre {
         }
     }
 
-    /// A site is lost: its agents are unreachable, its streams broken. It may serve its own callers all the same.
+    /// Marks a site as lost, along with its sessions and streams. The site may still serve its own
+    /// callers as an island.
     fn lose_site(&mut self, slot: Slot<Site>) {
         let (is_island, now) = (self.island.is_some(), self.clocks.now);
         let site = self.sites.get_mut(slot);
-        // A city that is drained begins no island, unless it was cut off before it could hear of that. It may have one from before.
+        // A drained site starts no island unless it was partitioned before it learned of the drain.
+        // It may have an earlier one.
         let heard = site.island_until.map(|until| until.plus(limits::DRAIN_HEARD_WITHIN));
         let may_begin = site.drain.is_none() || heard.is_some_and(|heard| now < heard);
         let may_serve = !is_island && site.options.island.is_some() && may_begin;
         site.island_until = may_serve.then_some(now.plus(limits::ISLAND_FOR));
-        site.silent = false; // That it is back is said by `CaughtUp`.
+        site.silent = false; // `CaughtUp` reports its return.
         self.enter_site_state(slot, SiteState::Lost);
         self.lose_sessions(|agent| agent.live_session().is_some_and(|s| s.site == slot));
         self.lose_phones(slot);
@@ -277,7 +284,7 @@ impl Centre {
         }
     }
 
-    /// A lost site is back.
+    /// Handles the return of a lost site.
     fn caught_up(&mut self, id: &SiteId) -> Outcome {
         let slot = self.find_site(id)?;
         let site = self.sites.get(slot);
@@ -285,8 +292,8 @@ impl Centre {
             return Ok(Reply::Done);
         }
         let state = match (site.drain, site.config.return_mode) {
-            // Also one that expired meanwhile: the alarm is raised, and the cordon stays until an
-            // operator lifts it.
+            // Includes a drain that has since expired: the alarm is raised, and the cordon stays
+            // until an operator lifts it.
             (Some(_), _) => SiteState::Draining,
             (_, ReturnMode::After(Millis::ZERO)) => SiteState::Active,
             (_, ReturnMode::After(hold)) => {
@@ -298,7 +305,7 @@ impl Centre {
             self.to_finish.push(slot);
         }
         self.enter_site_state(slot, state);
-        // What the deadline was to do while the site was away is done now.
+        // Apply a drain deadline that passed while the site was lost.
         if let Some(drain) =
             self.sites.get(slot).drain.filter(|d| d.is_at_deadline(self.clocks.now))
         {
@@ -307,8 +314,8 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Something of a site is due: another attempt to reach a site from there, the end of its calls, its return, or the
-    /// deadline or expiry of its drain.
+    /// Handles a site's timer: a link retry, the end of its calls, its return to service, or its
+    /// drain's deadline or expiry.
     pub(crate) fn review_site(&mut self, slot: Slot<Site>) {
         if self.try_again(slot) || self.end_calls(slot) {
             return;
@@ -323,8 +330,8 @@ impl Centre {
         let Some(drain) = site.drain else {
             return;
         };
-        // The deadline comes before the expiry, also if time has jumped over both. While the site
-        // is lost nothing can be done there; the deadline waits until it is back.
+        // The deadline precedes the expiry even if time has jumped past both. For a lost site, it
+        // is deferred until the site returns.
         if site.state != SiteState::Lost && drain.is_at_deadline(now) {
             self.drain_deadline(slot, drain);
         } else if drain.expiry <= now {
@@ -345,8 +352,10 @@ impl Centre {
         }
     }
 
-    /// The deadline of a drain, once: offers go back; with callback, who waits with media there is
-    /// called back; with force, conversations are cut.
+    /// Applies a drain's deadline, once.
+    ///
+    /// Open offers are requeued. With `callback`, contacts waiting at the site become callbacks;
+    /// with `force`, conversations are disconnected.
     fn drain_deadline(&mut self, site: Slot<Site>, drain: Drain) {
         self.sites.get_mut(site).drain = Some(Drain { deadline_passed: true, ..drain });
         let mut contacts: Vec<Slot<Contact>> = self.contacts.slots().collect();
@@ -358,11 +367,11 @@ impl Centre {
         contacts.sort_unstable_by_key(|slot| self.contacts.get(*slot).seq);
         let (mut withdrawn, mut live, mut waiting) = (0, 0, 0);
         for slot in contacts {
-            // A contact that closes takes its consultations along.
+            // Closing a contact also closes its consultations.
             let Some(contact) = self.contacts.try_get(slot) else { continue };
             let callback = drain.callback && self.may_be_called_back(slot);
             match contact.stage {
-                // Both sides are being connected: it is a conversation, or ends, within seconds.
+                // Bridging is in progress and will succeed or fail within seconds.
                 Stage::Accepted { .. } if !drain.force && self.goes_by(2) => live += 1,
                 Stage::Accepted { .. } if contact.is_outgoing() => {
                     live += 1;

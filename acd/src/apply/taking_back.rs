@@ -1,9 +1,12 @@
-//! What an island hands back: contacts that are over become records, and count where they ended; the others go on with their
-//! place, agent and token.
+//! Merging an island into the cluster.
 //!
-//! The cluster may have done without them: it has closed a call that an operator gave up with the city, has another connector
-//! call a customer back, or their own one has never left it. Then it goes on as it is, and only learns what agents wrote. Whoever
-//! was erased, revoked or removed meanwhile stays so.
+//! Closed contacts become records, counted where they ended. Live contacts continue with their
+//! queue position, agent and token.
+//!
+//! The cluster may have moved on: it may have closed a call after an operator declared the site
+//! lost or given a callback to another connector, or the contact's connector may never have left
+//! the cluster. The cluster's version then wins, and only the agents' input is merged. Erasures,
+//! revocations and deletions made in the meantime stay in effect.
 
 use alloc::boxed::Box;
 use alloc::string::String;
@@ -37,7 +40,7 @@ use crate::sign_in::SignInSession;
 use crate::table::Slot;
 
 impl Centre {
-    /// Takes the next part of what an island hands back.
+    /// Merges the next part of an island.
     pub(super) fn take_back(
         &mut self,
         island: Island,
@@ -49,7 +52,7 @@ impl Centre {
         self.find_site(&island.site)?;
         let (at, index) = (self.clocks.now, self.entry.index);
         let mut known = match self.given_back.get(&island.epoch) {
-            // More front ends may have come to it since the last part.
+            // More ingresses may have joined the island since the previous part.
             Some(known) => GivenBack { island, at, index, ..*known },
             None => GivenBack { island, next: 0, whole: false, at, index, closed: 0, live: 0 },
         };
@@ -63,7 +66,7 @@ impl Centre {
         }
         self.last_seq = self.last_seq.max(drawn);
         for item in items {
-            // What cannot be read would be the same the next time, and keep back the rest.
+            // Skip a bad item: a retry would fail the same way and block the rest.
             let _ = self.take_item(&mut known, item);
         }
         (known.next, known.whole) = (part.saturating_add(1), last);
@@ -72,14 +75,14 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Forgets what was handed back long ago, and makes room for one more.
+    /// Removes old merges and makes room for one more.
     fn forget_islands(&mut self) {
         let now = self.clocks.now;
         let is_recent = |known: &GivenBack| now.since(known.at) <= limits::GIVEN_BACK_KEPT;
-        // The others go on where they stopped.
+        // Incomplete merges are kept so that they can resume.
         self.given_back.retain(|_, known| !known.whole || is_recent(known));
         if self.given_back.len() >= limits::GIVEN_BACK_MAX {
-            // Of one that is not whole, more will come.
+            // Prefer to evict a complete merge, since an incomplete one has more parts to come.
             let order = |known: &&GivenBack| (!known.whole, known.at, known.island.epoch);
             let first = self.given_back.values().min_by_key(order);
             if let Some(first) = first.map(|known| known.island.epoch) {
@@ -118,7 +121,8 @@ impl Centre {
 
     // -- Contacts -----------------------------------------------------------------------------------
 
-    /// Takes a contact out without a trace: its island goes on with it, or the cluster does.
+    /// Removes a contact without a record or an event, because the other side of the partition
+    /// continues it.
     pub(super) fn take_out(&mut self, slot: Slot<Contact>) -> Contact {
         let stage = self.contacts.get(slot).stage;
         if stage == Stage::Queued {
@@ -136,7 +140,7 @@ impl Centre {
         contact
     }
 
-    /// Counts the time of an agent whose work changes, unless it is counted on the other side.
+    /// Accounts for the time of an agent whose work is changing, unless the other side counts it.
     fn count_until_now(&mut self, with: Engagement) {
         if self.agents.get(with.agent).live_session().is_some() {
             self.account(with.agent);
@@ -145,8 +149,10 @@ impl Centre {
         }
     }
 
-    /// Makes room for what an island says of a contact. Returns the copy that was here, or none if it is new; an error: the
-    /// cluster has gone on with it, or closed it.
+    /// Removes and returns the cluster's copy of a contact that is being merged.
+    ///
+    /// Returns `Ok(None)` if the contact is new, and an error if the cluster has continued or
+    /// closed it.
     fn replace(
         &mut self,
         island: &Island,
@@ -158,7 +164,7 @@ impl Centre {
             Some(slot) => {
                 let here = self.contacts.get(slot);
                 let goes_on = match here.ingress == *ingress {
-                    // It never went over to the island, or has left it.
+                    // The ingress never joined the island, or has left it.
                     true => !self.streams_of(ingress).is_empty(),
                     false => here.stage.engagement().is_some(),
                 };
@@ -169,22 +175,24 @@ impl Centre {
         }
     }
 
-    /// Whether the cluster had drawn the number of a contact before an island began. If it began anew from a backup since, it has
-    /// never had those that came after that.
+    /// Returns whether the cluster knew contact `seq` before the island began. A cluster since
+    /// restored from a backup never knew the contacts created after that backup.
     fn has_had(&self, island: &Island, seq: Seq) -> bool {
         let known = self.recovery.map(|recovery| recovery.known).filter(|known| known.0 > 0);
         let is_lost = known.is_some_and(|known| seq > known && self.is_of_life_before(island));
         seq <= island.after && !is_lost
     }
 
-    /// Whether an island began before the cluster began anew: numbers are left out in between.
+    /// Returns whether the island began before the last recovery, judging by the skipped sequence
+    /// numbers.
     fn is_of_life_before(&self, island: &Island) -> bool {
         self.recovery.is_some_and(|recovery| {
             island.after.0 <= recovery.known.0.saturating_add(limits::NUMBERS_LEFT_OUT)
         })
     }
 
-    /// Records a contact that was over in the island. False: the cluster has done so before.
+    /// Records a contact that closed on the island. Returns `false` if the cluster has already
+    /// closed or continued it.
     fn take_closed(&mut self, island: &Island, mut record: Box<ContactRecord>) -> bool {
         let id = record.contact.clone();
         let erased = self.erased_since(island, || record.erasure_names(self.version));
@@ -213,12 +221,12 @@ impl Centre {
                 self.events.push(Event::Contact { contact: id.clone(), what });
             }
         }
-        // They have hung up there.
+        // The customer hung up on the island.
         self.review_held_for_line(others.unwrap_or_default());
         true
     }
 
-    /// Tells what agents of the island said of a contact that the cluster has closed.
+    /// Emits the island agents' input for a contact that the cluster has closed.
     fn tell_said(&mut self, id: &ContactId, record: ContactRecord) {
         let ContactRecord { disposition, resolved, notes, recording, .. } = record;
         let notes = notes.map(|notes| ContactEvent::NotesSet { notes });
@@ -241,7 +249,7 @@ impl Centre {
                 return;
             }
             Amended::Passage(passage) => {
-                // The copy that is here may have recorded it, too.
+                // The cluster's copy may already have recorded this history chunk.
                 let here = self.contacts.by_key(id.as_str()).and_then(|here| here.way.passages());
                 if here.is_some_and(|passages| passages.moments > passage.earlier) {
                     return;
@@ -262,7 +270,8 @@ impl Centre {
         }
     }
 
-    /// Goes on with a contact of the island. False: the cluster has done so before, or has closed it.
+    /// Continues an island's live contact. Returns `false` if the cluster has already continued or
+    /// closed it.
     fn take_live(&mut self, island: &Island, mut contact: Contact) -> Result<bool, Rejection> {
         let Ok(here) = self.replace(island, &contact.id, contact.seq, &contact.ingress) else {
             return Ok(false);
@@ -309,9 +318,9 @@ impl Centre {
             self.resume_conversation(with);
         }
         match stage {
-            // Its front end had no stream.
+            // Its ingress had no stream.
             Stage::Queued => self.wait_or_strand(slot),
-            // An island calls nobody back.
+            // Islands place no callbacks.
             _ => self.review_held(slot),
         }
         if let Some(customer) = erased {
@@ -320,8 +329,8 @@ impl Centre {
         Ok(true)
     }
 
-    /// The hash of a customer who was erased since an island began; none: they were not. A cluster that has begun anew since does
-    /// not know when that was, and takes all for later.
+    /// Returns the hash of a customer who was erased after the island began, if any. After a
+    /// recovery the order is unknown, so every erasure counts as later.
     fn erased_since(&self, island: &Island, names: impl FnOnce() -> Vec<String>) -> Option<u128> {
         let key = self.erasures.key()?;
         let mut customers = names().into_iter().map(|name| proto::erased::hashed(key, &name));
@@ -329,9 +338,9 @@ impl Centre {
         customers.find(|customer| self.erasures.of(*customer).is_some_and(is_later))
     }
 
-    // -- People -------------------------------------------------------------------------------------
+    // -- Agents and users -------------------------------------------------------------------------
 
-    /// Records a state of an agent, as far as the cluster has not recorded that time.
+    /// Records the part of an agent state period that the cluster has not recorded.
     fn take_state(&mut self, mut state: AgentRecord) {
         if let Some(slot) = self.agents.find(state.agent.as_str()) {
             let agent = self.agents.get(slot);
@@ -351,11 +360,11 @@ impl Centre {
         self.events.push(Event::Agent { agent, what: AgentEvent::StateEnded(Box::new(state)) });
     }
 
-    /// Goes on with what an agent does in the island, unless they work elsewhere by now.
+    /// Merges an agent's state from the island, unless the agent has since logged in elsewhere.
     fn take_worker(&mut self, island: &Island, stored: v1::IslandAgent) -> Result<(), Rejection> {
         let Some(slot) = self.agents.find(&stored.id) else { return Ok(()) };
         let agent = self.agents.get(slot);
-        // Also if they did so on another island of the city.
+        // Includes a login on another island of the same site.
         let is_later = agent.session.is_some_and(|session| session.epoch.0 > island.after.0);
         if agent.live_session().is_some() || is_later {
             return Ok(());
@@ -370,14 +379,14 @@ impl Centre {
         let there = self.read_worker(agent, stored)?;
         if there.presence == Presence::Offline {
             if was_there {
-                // They had left the island before.
+                // The agent logged out on the island.
                 self.agents.get_mut(slot).stretch = None;
                 self.go_offline(slot, AgentEvent::LoggedOut);
             }
             return Ok(());
         }
         let Agent { session, presence, pending, closed_media, session_phone, .. } = there;
-        // Their call was at this phone there.
+        // On the island, the agent's call was on the new phone.
         self.move_to_phone(slot, false, |agent| {
             (agent.session, agent.session_phone) = (session, session_phone);
         });
@@ -386,7 +395,7 @@ impl Centre {
         (agent.presence, agent.pending) = (presence, pending);
         (agent.closed_media, agent.stretch) = (closed_media, there.stretch);
         agent.phone_in_use = there.phone_in_use;
-        // The cluster has ended those of before by itself.
+        // The cluster has already ended the wrap-ups from before the island.
         for passed_on in there.passed_on.into_iter().filter(|one| one.token.0 > island.after.0) {
             agent.load[passed_on.medium.index()] += 1;
             self.passed_on.insert(passed_on.token, slot);
@@ -396,7 +405,8 @@ impl Centre {
         Ok(())
     }
 
-    /// Adds an act of administration to the trail. Whoever signed out there is out here.
+    /// Appends an island's audit entry to the audit log. A sign-out also ends the session in the
+    /// cluster.
     fn take_act(&mut self, mut act: Box<AuditRecord>) {
         if let (None, Command::Duty(DutyCommand::SignOut { session })) =
             (&act.refused, &act.command)
@@ -409,7 +419,7 @@ impl Centre {
         self.events.push(Event::Audit(act));
     }
 
-    /// Goes on with a session of somebody who signed in there and still may.
+    /// Merges a sign-in session from the island if its principal is still admitted.
     fn take_session(&mut self, session: SignInSession) {
         let now = self.certificates_now();
         let who = &session.principal;
@@ -425,7 +435,7 @@ impl Centre {
     }
 }
 
-/// Drops the parts of an agent's input that the record has already.
+/// Drops the parts of an agent's input that the record already has.
 fn without_recorded(mut input: Earlier, record: &ContactRecord) -> Earlier {
     if (&input.disposition, input.resolved) == (&record.disposition, record.resolved) {
         (input.disposition, input.resolved) = (None, None);
@@ -435,8 +445,8 @@ fn without_recorded(mut input: Earlier, record: &ContactRecord) -> Earlier {
     input
 }
 
-/// What an agent said of a contact that was [parted](Centre::part_cities) from them: their city wrote it down, and that of the
-/// customer does not know it.
+/// Returns the input of an agent who was [separated](Centre::part_cities) from the contact by a
+/// partition. The agent's side recorded it, and the customer's site does not have it.
 fn said_elsewhere(here: Contact) -> Option<Earlier> {
     let parted = here.past_offers.last().filter(|past| past.end == OfferEnd::IngressLost)?.token;
     let Details { earlier, .. } = *here.details?;

@@ -1,4 +1,4 @@
-//! Rules of opening hours and reporting days, and what the leader has worked out by them.
+//! Recurrence rules for opening hours and reporting days, and their expansion by the leader.
 
 use alloc::vec::Vec;
 
@@ -33,14 +33,14 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Somebody put other hours or days than there were, without their rules.
+    /// Marks a timetable as outdated because its hours or days were changed without their rules.
     pub(crate) fn outdate_timetable(&mut self, of: Option<CalendarId>) {
         if let Some(timetable) = self.timetables.get_mut(&of) {
             timetable.outdated = true;
         }
     }
 
-    /// Whether the leader works it out.
+    /// Returns whether the leader still extends this timetable.
     fn goes_on(&self, of: Option<CalendarId>) -> bool {
         self.timetables.get(&of).is_some_and(|timetable| !timetable.outdated)
     }
@@ -56,7 +56,7 @@ impl Centre {
         let goes_on = self.goes_on(Some(id.clone()));
         let slot = slot.filter(|_| goes_on).ok_or_else(|| unknown("timetable", id.as_str()))?;
         let entry = self.calendars.get(slot);
-        // Whoever changed it since wrote another timetable.
+        // A newer revision means a different timetable.
         check_revision(id.as_str(), Some(revision), Some(entry.revision))?;
         let config = Calendar { open, covers_until, ..entry.config.clone() }.normalise()?;
         let alarm = self.alarm_of(&config);

@@ -1,5 +1,4 @@
-//! Transfers: to a queue, to an agent, or to the consulted colleague. The agent who transfers a contact has wrap-up
-//! afterwards.
+//! Transfers to a queue, an agent or the consulted colleague, and the transferring agent's wrap-up.
 
 use alloc::sync::Arc;
 
@@ -56,7 +55,7 @@ impl Centre {
         }
         let mut admission = self.admit_from(from, to, channel);
         if let Some(agent) = &agent {
-            // Whoever is free takes the customer at once, whatever the hours.
+            // An available agent takes the customer immediately, regardless of opening hours.
             if matches!(admission, Admission::Nowhere(_)) && !self.is_free_to_take(agent, slot) {
                 return Err(self.is_closed(to));
             }
@@ -80,12 +79,12 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Passes a caller on to a number outside: here the contact is over.
+    /// Transfers a caller to an external number, which ends the conversation.
     fn pass_out(&mut self, slot: Slot<Contact>, with: Engagement, number: PhoneNumber) -> Outcome {
         let contact = self.contacts.get(slot);
         let was_passed_out = contact.details.as_ref().is_some_and(|details| details.passed_out);
         if was_passed_out {
-            return Ok(Reply::Done); // A repeat, in the wrap-up.
+            return Ok(Reply::Done); // A retry during wrap-up.
         }
         if !matches!(contact.stage, Stage::Connected { .. } | Stage::Held { .. }) {
             return Err(self.wrong_state(slot));
@@ -120,8 +119,8 @@ impl Centre {
         }
     }
 
-    /// An agent leaves a conference: a colleague has the customer from there on. None: it is the customer's city that may serve
-    /// them on.
+    /// Hands the customer to `colleague` when the agent leaves a conference. With `None`, the
+    /// customer is left to a possible island at their site.
     pub(crate) fn leave_to(
         &mut self,
         slot: Slot<Contact>,
@@ -134,7 +133,7 @@ impl Centre {
             None => self.part_cities(slot, with),
         }
         let (contact, token) = command.subject();
-        // Only notes may be refused, and these commands have none.
+        // Only notes can be rejected, and these commands have none.
         if let Some(said) = said(command) {
             self.note_said(contact, token, said)?;
         }
@@ -144,12 +143,13 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Takes a customer off the agent who passes them on, into a queue, but not yet into a place there.
+    /// Takes a contact from the transferring agent and assigns it to queue `to`, without making it
+    /// wait yet.
     pub(super) fn leave_agent(&mut self, slot: Slot<Contact>, with: Engagement, to: Slot<Queue>) {
         let from = self.contacts.get(slot).queue;
         self.part(slot);
         self.finish_talk(slot);
-        // Wrap-up is counted when it is over.
+        // Wrap-up is counted when it ends.
         self.count_handled(slot, with, Millis::ZERO);
         self.count_transfer(slot, with);
         let contact = self.contacts.get_mut(slot);
@@ -160,7 +160,7 @@ impl Centre {
         contact.orphaned = false;
         self.change_queue(slot, to);
         self.limit_wait(slot);
-        // It was answered from one queue and has not been from the next.
+        // The contact was answered in the old queue but is unanswered in the new one.
         self.queues.get_mut(to).length += u32::from(self.is_customer(slot));
         let event = ContactEvent::Transferred {
             agent: self.agents.get(with.agent).id().clone(),
@@ -176,8 +176,8 @@ impl Centre {
         }
     }
 
-    /// Whether the agent of something written is gone, so that a colleague can go on with it. A question to a colleague is
-    /// of no use to others.
+    /// Returns whether a text contact has lost its agent and can be given to another. Consultations
+    /// are never reassigned.
     pub(crate) fn is_left_alone(&self, slot: Slot<Contact>, with: Engagement) -> bool {
         let contact = self.contacts.get(slot);
         self.goes_by(3)
@@ -188,8 +188,8 @@ impl Centre {
                 || self.left_with(slot).is_some())
     }
 
-    /// Passes a contact of an agent who stays away on to the colleague in the conference, or else to its own queue. So what
-    /// this agent still has to say of it counts later, as after any transfer.
+    /// Transfers a lost agent's contact to the colleague in the conference, or else back to its
+    /// queue. As after any transfer, the agent's later input still counts.
     pub(crate) fn give_to_others(&mut self, slot: Slot<Contact>, with: Engagement) {
         if let Some(colleague) = self.left_with(slot) {
             return self.hand_to_colleague(slot, with, colleague);
@@ -199,7 +199,8 @@ impl Centre {
         self.return_to_queue(slot);
     }
 
-    /// Whether an agent could take a customer now, or is just being asked about them.
+    /// Returns whether an agent could take the contact now, or is being offered a consultation
+    /// about it.
     fn is_free_to_take(&self, agent: &AgentId, contact: Slot<Contact>) -> bool {
         let contact = self.contacts.get(contact);
         let Some(slot) = self.agents.find(agent.as_str()) else { return false };
@@ -212,10 +213,9 @@ impl Centre {
             && self.can_reach(contact, self.agents.get(slot))
     }
 
-    // -- To the colleague who was consulted ---------------------------------------------------------
+    // -- Consultative transfer --------------------------------------------------------------------
 
-    /// The consultation of a contact with whoever it is passed on to; none: it is passed on to nobody in
-    /// particular, or to somebody else.
+    /// Returns the contact's connected consultation with the transfer target, if there is one.
     fn consulted(
         &self,
         slot: Slot<Contact>,
@@ -241,8 +241,8 @@ impl Centre {
         })
     }
 
-    /// The colleague takes the customer over: as an offer that is accepted already, so that the customer is
-    /// back in their place if the two cannot be connected.
+    /// Completes a consultative transfer as an already accepted offer, so that the customer is
+    /// requeued if bridging fails.
     fn hand_to_colleague(&mut self, slot: Slot<Contact>, with: Engagement, consult: Slot<Contact>) {
         let asked = self.contacts.get(consult);
         let queue = asked.queue;
@@ -253,20 +253,20 @@ impl Centre {
         let reason = named(colleague, slot, view!(self));
         self.offer(slot, Choice { agent: colleague, reason, site_memory: None });
         if let Some(with) = self.contacts.get(slot).stage.engagement() {
-            // An offer is accepted in any state.
+            // Accepting never fails.
             let _ = self.accept(slot, with);
         }
     }
 
     // -- Wrap-up ------------------------------------------------------------------------------------
 
-    /// The time that an agent has for wrap-up after a contact of a queue.
+    /// Returns an agent's wrap-up time for a contact of `queue`.
     pub(crate) fn wrap_up_time(&self, agent: Slot<Agent>, queue: Slot<Queue>) -> Millis {
         self.agents.get(agent).wrap_up_in(self.queues.get(queue))
     }
 
-    /// Begins the wrap-up of an agent who passes a customer on, if the queue has one and the agent is logged in. It
-    /// takes the contact's place in the agent's capacity.
+    /// Starts a transferring agent's wrap-up, if the queue has one and the agent is logged in. The
+    /// wrap-up replaces the contact in the agent's load.
     fn begin_wrap_up(&mut self, slot: Slot<Contact>, with: Engagement, from: Slot<Queue>) {
         let queue = &self.queues.get(from).config;
         let agent_is_there = self.agents.get(with.agent).live_session().is_some();
@@ -295,7 +295,7 @@ impl Centre {
         self.tell_contact(slot, ContactEvent::WrapUpStarted { agent });
     }
 
-    /// Ends the wrap-up of a contact that was passed on.
+    /// Ends the wrap-up of a transferred contact.
     pub(crate) fn end_wrap_up(&mut self, slot: Slot<Agent>, token: OfferToken) {
         let found = self.agents.get(slot).passed_on.iter().position(|p| p.token == token);
         let Some(at) = found else { return };
@@ -319,11 +319,11 @@ impl Centre {
         self.has_less(slot);
     }
 
-    /// Adds a wrap-up to the tally that is not on the way of its contact, which was closed before.
+    /// Adds a wrap-up directly to the interval statistics because its contact has already closed.
     fn tally_wrap_up(&mut self, agent: &AgentId, passed_on: &PassedOn, spent: Millis) {
         let PassedOn { contact, token, queue, site, medium, outgoing, .. } = passed_on;
         let closed = self.closed.find(contact).filter(|closed| closed.seq.0 < token.0);
-        // A wrap-up may last longer than closed contacts are remembered.
+        // A wrap-up may outlast the memory of closed contacts.
         let usual = || Channel::ALL.into_iter().find(|channel| channel.medium() == *medium);
         let channel = match closed {
             Some(closed) => closed.channel,
@@ -340,7 +340,7 @@ impl Centre {
     }
 
     fn count_wrap_up(&mut self, slot: Slot<Agent>, passed_on: &PassedOn, spent: Millis) {
-        // Queue and site may be gone by now.
+        // The queue or site may have been deleted.
         let queue = self.queues.find(passed_on.queue.as_str());
         if passed_on.outgoing {
             if let Some(queue) = queue {
@@ -358,7 +358,8 @@ impl Centre {
         }
     }
 
-    /// Carries out a command of an agent for a contact that they have passed on; none: it is another command.
+    /// Applies an agent's wrap-up command for a transferred contact. Returns `None` for any other
+    /// command.
     pub(crate) fn wrap_up_command(
         &mut self,
         principal: &PrincipalId,
@@ -383,8 +384,7 @@ impl Centre {
         Some(Ok(Reply::Done))
     }
 
-    /// The same when the wrap-up is over, or there was none: what the agent has to say of the contact counts all
-    /// the same.
+    /// Records an agent's input for a transferred contact whose wrap-up has ended or was skipped.
     pub(crate) fn note_late(
         &mut self,
         principal: &PrincipalId,
@@ -402,8 +402,8 @@ impl Centre {
         Ok(Reply::Done)
     }
 
-    /// Notes what the last agent of a closed contact says of it. Whether that is new, the records can tell: here a
-    /// repeat looks the same.
+    /// Records the last agent's input for a closed contact. Retries look the same as new input
+    /// here; the records distinguish them.
     pub(crate) fn note_after_close(&mut self, command: &WorkCommand) -> Result<(), Rejection> {
         let (contact, token) = command.subject();
         match said(command) {
@@ -412,8 +412,8 @@ impl Centre {
         }
     }
 
-    /// Notes what an agent says of a contact that they have passed on. When that is closed, it goes to the records
-    /// alone. What the agent does not say stays as it was.
+    /// Records an agent's input for a transferred contact, leaving omitted fields unchanged. Input
+    /// for a closed contact goes only to the records.
     fn note_said(
         &mut self,
         id: &ContactId,
@@ -438,20 +438,20 @@ impl Centre {
         Ok(())
     }
 
-    /// The contact that an agent has or had by this offer; none: it is closed.
+    /// Returns the contact that an agent has or had under `token`, or `None` if it is closed.
     pub(super) fn offered_by(&self, id: &ContactId, token: OfferToken) -> Option<Slot<Contact>> {
         let slot = self.contacts.find(id.as_str())?;
-        // Its id may be that of another contact by now, which came in after the offer.
+        // The id may have been reused by a contact that arrived after the offer.
         (self.contacts.get(slot).seq.0 <= token.0).then_some(slot)
     }
 
-    /// The part in a contact of an agent who passed it on; none: it is closed.
+    /// Returns a transferring agent's part in a contact, or `None` if the contact is closed.
     fn earlier(&mut self, id: &ContactId, token: OfferToken) -> Option<&mut Earlier> {
         let slot = self.offered_by(id, token)?;
         Some(self.contacts.get_mut(slot).earlier_mut(token))
     }
 
-    /// Wrap-up of those who passed a contact on, until now.
+    /// Returns the total wrap-up time so far of the agents who transferred a contact.
     pub(crate) fn wrap_up_of(&self, earlier: &[Earlier]) -> Millis {
         let goes_on = |token: &OfferToken| {
             let mut passed_on = self.agents.get(*self.passed_on.get(token)?).passed_on.iter();
@@ -465,13 +465,13 @@ impl Centre {
         Millis(each.fold(0, u64::saturating_add))
     }
 
-    /// Whether a contact is a customer who came to us: only these are counted.
+    /// Returns whether a contact is an inbound customer contact, the only kind that is counted.
     pub(crate) fn is_customer(&self, slot: Slot<Contact>) -> bool {
         self.contacts.get(slot).is_customer(self.version)
     }
 }
 
-/// The event for a disposition, or for whether the matter was resolved. None: neither is given.
+/// Returns the event for a disposition or resolution, or `None` if neither is given.
 pub(crate) fn noted(disposition: Option<Label>, resolved: Option<bool>) -> Option<ContactEvent> {
     match (disposition, resolved) {
         (Some(disposition), Some(resolved)) => {
@@ -482,17 +482,17 @@ pub(crate) fn noted(disposition: Option<Label>, resolved: Option<bool>) -> Optio
     }
 }
 
-/// The notes of a command for the wrap-up.
+/// The agent input carried by a wrap-up command.
 #[derive(Default, PartialEq)]
 struct Said {
-    /// The subject of the conversation.
+    /// The disposition code.
     disposition: Option<Label>,
-    /// Whether the customer was helped.
+    /// Whether the customer's issue was resolved.
     resolved: Option<bool>,
     notes: Option<Notes>,
 }
 
-/// None: it is another command.
+/// Extracts the input from a wrap-up command. Returns `None` for any other command.
 fn said(command: &WorkCommand) -> Option<Said> {
     Some(match command {
         WorkCommand::End { .. } => Said::default(),

@@ -1,4 +1,4 @@
-//! The word of the OpenID provider for people: see [`crate::voucher`].
+//! IdP assertions from the OpenID provider. See [`crate::voucher`].
 
 use alloc::vec::Vec;
 
@@ -16,8 +16,8 @@ use crate::time::LogTime;
 use crate::voucher::{Voucher, limits_in_order};
 
 impl Centre {
-    /// Takes the word of the provider for a person. When it is for somebody new, forgets those that are over, for which it
-    /// looks at all.
+    /// Stores an IdP assertion for a user. For a new user, also scans all assertions to remove
+    /// expired ones.
     pub(super) fn vouch(
         &mut self,
         principal: PrincipalId,
@@ -28,7 +28,7 @@ impl Centre {
         let limits = limits_in_order(limits)?;
         let lasting = self.lasting_roles_of(&principal);
         if lasting.any_of(OF_MACHINES) {
-            // Whoever gives out names there must not become a machine.
+            // The IdP must not be able to impersonate a machine principal.
             let owner = principal.as_str().into();
             return Err(Rejection::NotYours { principal: "the OpenID provider".into(), owner });
         }
@@ -43,7 +43,7 @@ impl Centre {
             let (value, min, max) = (until.0, now.0.saturating_add(1), STAMP_MAX);
             return Err(Rejection::OutOfRange { what: "end of a session", value, min, max });
         }
-        // Clocks differ, so a word that is good for a little too long is not refused.
+        // Clamp the expiry to allow for clock skew.
         let longest = if self.replay { until } else { now.plus(VOUCHER_MAX) };
         let until = until.min(longest);
         let voucher = Voucher { principal: principal.clone(), roles, limits, until };

@@ -1,4 +1,4 @@
-//! Waiting: a contact in its place in a queue, its steps, its site, the agent it waits for.
+//! Waiting contacts: queue position, routing steps, site spill-over and preferred agents.
 
 use alloc::boxed::Box;
 
@@ -20,7 +20,7 @@ use crate::table::Slot;
 use crate::time::{AttendedTime, LogTime, Millis};
 
 impl Centre {
-    /// Puts a contact into its place, under the demand it has now, to be matched at the end of
+    /// Enqueues a contact at its position under its current demand. Matching happens at the end of
     /// the command.
     pub(crate) fn wait(&mut self, slot: Slot<Contact>) {
         if self.is_held(slot) {
@@ -50,7 +50,7 @@ impl Centre {
         self.to_match.push(slot);
     }
 
-    /// Takes a contact out of its place.
+    /// Removes a waiting contact from the matcher.
     pub(crate) fn stop_waiting(&mut self, slot: Slot<Contact>) {
         let contact = self.contacts.get(slot);
         self.matcher.leave(slot, contact.place());
@@ -59,14 +59,14 @@ impl Centre {
         }
     }
 
-    /// Looks again at what a waiting contact demands.
+    /// Re-evaluates a waiting contact's demand.
     pub(crate) fn wait_anew(&mut self, slot: Slot<Contact>) {
         self.stop_waiting(slot);
         self.wait(slot);
     }
 
-    /// An offer is over, or a scheduled or stranded contact is due: back to its place, unless it
-    /// has waited too long meanwhile.
+    /// Requeues a contact at its position after an offer ends or a scheduled or stranded contact
+    /// resumes, unless its maximum wait has expired.
     pub(crate) fn return_to_queue(&mut self, slot: Slot<Contact>) {
         self.keep_no_longer(slot);
         let contact = self.contacts.get_mut(slot);
@@ -88,29 +88,30 @@ impl Centre {
         self.wait(slot);
     }
 
-    /// Lets a contact wait that does not come from its ingress just now; strands it if that is gone.
+    /// Enqueues a contact that did not just come from its ingress, or strands it if the ingress is
+    /// gone.
     pub(crate) fn wait_or_strand(&mut self, slot: Slot<Contact>) {
         if self.lacks_ingress(slot) { self.strand(slot) } else { self.wait(slot) }
     }
 
-    /// Whether nobody could connect the contact to anybody now.
+    /// Returns whether the contact needs an ingress that is gone.
     pub(crate) fn lacks_ingress(&self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get(slot);
         contact.channel.needs_ingress() && self.is_gone(&contact.ingress)
     }
 
-    /// The demand of a contact as it stands.
+    /// Returns a contact's current demand.
     pub(crate) fn demand_key(&self, contact: &Contact) -> DemandKey {
         let (queue, site) = (self.queues.get(contact.queue), self.sites.get(contact.site));
         DemandKey::of(contact, queue, site, self.version)
     }
 
-    /// The latest step whose time has come. Steps are measured from entry into the queue, so time
-    /// spent in offers counts.
+    /// Advances a contact to the latest routing step that is due. Steps are timed from entry into
+    /// the queue, including time spent in offers.
     ///
-    /// Only a step moves a contact ahead, by an event that says so, and nothing moves it back: in
-    /// another queue steps start anew and effective arrival is kept. So the head starts of steps
-    /// add up over the queues that a contact has waited in.
+    /// Only a step moves a contact forward, always with an event, and nothing moves it back. Steps
+    /// restart in another queue while the effective arrival is kept, so head starts accumulate
+    /// across queues.
     fn reach_step(&mut self, slot: Slot<Contact>) {
         let contact = self.contacts.get(slot);
         let next = usize::from(contact.step) + 1;
@@ -137,8 +138,8 @@ impl Centre {
         }
     }
 
-    /// In local-first queues: may it leave its own site? After its time, and at once when its
-    /// own site is out.
+    /// In a local-first queue, lets a contact spill to other sites after `spill_after`, or
+    /// immediately if its own site is out of service.
     fn reach_spill(&mut self, slot: Slot<Contact>) {
         let contact = self.contacts.get(slot);
         let SitePolicy::LocalFirst { spill_after } =
@@ -154,8 +155,10 @@ impl Centre {
         }
     }
 
-    /// The agent to wait for, if the contact wants one who is there: for a while if busy, however
-    /// short it is willing to wait if free. Otherwise the wish is given up.
+    /// Returns the preferred agent to wait for, or drops the preference.
+    ///
+    /// A busy agent is waited for until the preference expires. An available agent is chosen even
+    /// after that.
     fn agent_to_wait_for(&mut self, slot: Slot<Contact>) -> Option<Slot<crate::agent::Agent>> {
         let contact = self.contacts.get(slot);
         let Preferred { agent: id, until } = contact.preferred.as_deref()?.clone();
@@ -174,7 +177,7 @@ impl Centre {
         found
     }
 
-    /// Whether the agent could be offered one of this medium now.
+    /// Returns whether the agent could be offered a contact of `medium` now.
     pub(crate) fn is_free_for(&self, agent: Slot<crate::agent::Agent>, medium: Medium) -> bool {
         let agent = self.agents.get(agent);
         let session = agent.live_session();
@@ -182,8 +185,8 @@ impl Centre {
             && agent.open_media().contains(medium)
     }
 
-    /// Media for which it makes sense to wait for this agent, free or busy: the agent is there
-    /// and will take them again.
+    /// Returns the media for which a contact may wait for this agent: those that the agent, whether
+    /// available or busy, is on duty for.
     pub(crate) fn media_waited_for(&self, agent: Slot<crate::agent::Agent>) -> Media {
         let agent = self.agents.get(agent);
         let there =
@@ -191,8 +194,8 @@ impl Centre {
         if there { agent.media_on_duty() } else { Media::NONE }
     }
 
-    /// The next time to look at a waiting contact: a step, the end of waiting for its own site or one
-    /// agent, the end of a cool-down, the closing time for one who is to be called back.
+    /// Returns when to next re-evaluate a waiting contact: at its next step, spill-over, end of
+    /// agent preference or cool-down, or at closing time for a callback.
     fn next_review(&self, contact: &Contact) -> Option<LogTime> {
         let config = &self.queues.get(contact.queue).config;
         let step = config.steps.get(usize::from(contact.step) + 1);
@@ -204,7 +207,7 @@ impl Centre {
             _ => None,
         };
         let now = self.clocks.now;
-        // Nothing that is noted here is due in this entry.
+        // A timer set here must not be due in the current entry.
         let soonest = now.plus(Millis(1));
         let preferred = contact.preferred.as_ref().map(|p| p.until.max(soonest));
         let cool_downs = contact.past_offers.iter().filter_map(|o| o.excluded_until);
@@ -212,19 +215,19 @@ impl Centre {
         [step, spill, preferred, cool_down, self.last_call(contact)].into_iter().flatten().min()
     }
 
-    /// Lets a contact wait for an agent, at most until then while the agent is busy.
+    /// Sets a contact's preferred agent, for whom it waits until `until` at the latest.
     pub(crate) fn prefer(&mut self, slot: Slot<Contact>, agent: AgentId, until: LogTime) {
         self.contacts.get_mut(slot).preferred = Some(Box::new(Preferred { agent, until }));
     }
 
-    /// The latest end of waiting in this queue, for a contact that enters it now.
+    /// Returns the wait deadline for a contact that enters `queue` now.
     pub(crate) fn wait_deadline(&self, queue: Slot<Queue>, channel: Channel) -> AttendedTime {
         let longest = self.queues.get(queue).config.wait_max;
         let none = longest == Millis::ZERO || channel == Channel::Callback;
         self.attended_in(if none { limits::DURATION_MAX } else { longest })
     }
 
-    /// A contact has waited for as long as its queue lets it.
+    /// Handles a contact that has reached its queue's maximum wait.
     pub(crate) fn give_up_waiting(&mut self, slot: Slot<Contact>, in_place: bool) {
         if in_place {
             self.stop_waiting(slot);
@@ -237,7 +240,7 @@ impl Centre {
             Overflow::Reject if is_closed => &config.closed,
             rule => rule,
         };
-        // The queue to go to may be closed as well.
+        // Fallback in case the overflow queue is closed too.
         let called_back =
             is_closed && config.closed == Overflow::Callback && self.may_be_called_back(slot);
         match rule {
@@ -270,8 +273,7 @@ impl Centre {
         }
     }
 
-    /// Moves a contact that is not in its place into another queue, where steps start anew. It
-    /// keeps its effective arrival.
+    /// Moves a dequeued contact to another queue. Steps restart, and the effective arrival is kept.
     pub(crate) fn enter_queue(
         &mut self,
         slot: Slot<Contact>,
@@ -292,7 +294,7 @@ impl Centre {
         self.tell_contact(slot, event);
     }
 
-    /// The bookkeeping of a contact that enters another queue unanswered.
+    /// Updates the counts and fields for an unanswered contact that changes queue.
     pub(crate) fn change_queue(&mut self, slot: Slot<Contact>, to: Slot<Queue>) {
         let contact = self.contacts.get(slot);
         let (from, channel) = (contact.queue, contact.waits_as());
@@ -313,15 +315,15 @@ impl Centre {
         contact.wait_deadline = deadline;
     }
 
-    /// Whether the queue calls such contacts back. Nobody is called back for a question to a colleague.
+    /// Returns whether the contact can become a callback in its queue. Consultations never can.
     pub(crate) fn may_be_called_back(&self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get(slot);
         let config = &self.queues.get(contact.queue).config;
         can_become_callback(config, contact.waits_as()) && self.is_customer(slot)
     }
 
-    /// Makes a contact that is not in its place a callback in the same place. A question to a colleague waits on as it
-    /// is.
+    /// Converts a dequeued contact to a callback with the same queue position. Consultations are
+    /// left unchanged.
     pub(crate) fn become_callback(&mut self, slot: Slot<Contact>, cause: Option<OverflowCause>) {
         if !self.is_customer(slot) {
             return;
@@ -331,7 +333,7 @@ impl Centre {
         let contact = self.contacts.get_mut(slot);
         let came_as = contact.channel;
         self.calls.remove(slot, contact);
-        // Whoever was called by an agent is known by the number at which they are called back.
+        // For an outbound call, the dialled number becomes the callback number.
         if came_as == Channel::Outgoing
             && let Some(number) = contact.attributes.value(CALLED)
             && let Ok(attributes) = contact.attributes.behind("callback", &number)
@@ -357,13 +359,13 @@ impl Centre {
         self.leaves_line(slot);
     }
 
-    /// Whether an ingress had streams and has none now.
+    /// Returns whether an ingress had streams and has none now.
     pub(crate) fn is_gone(&self, ingress: &PrincipalId) -> bool {
         self.ingresses.get(ingress).is_some_and(|nodes| nodes.is_empty())
     }
 }
 
-/// Whether contacts of this channel can be called back in this queue.
+/// Returns whether contacts of `channel` can become callbacks in this queue.
 pub(crate) fn can_become_callback(config: &crate::config::QueueConfig, channel: Channel) -> bool {
     matches!(channel, Channel::Voice | Channel::Chat) && config.channels.contains(Channel::Callback)
 }

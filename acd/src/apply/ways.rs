@@ -1,4 +1,4 @@
-//! The ways of contacts, moment by moment.
+//! Recording of contact histories.
 
 use alloc::boxed::Box;
 use alloc::sync::Arc;
@@ -15,7 +15,8 @@ use crate::time::Millis;
 use crate::way::{CarryOver, Happened, Moment, Passage};
 
 impl Centre {
-    /// Notes something on the way of a contact. `first`: the queue it was in until now, if it has just left it.
+    /// Appends an event to a contact's history. `first` is the contact's previous queue, if it has
+    /// just left one.
     pub(crate) fn note_way(&mut self, slot: Slot<Contact>, first: Option<QueueId>, what: Happened) {
         if !self.goes_by(3) {
             return;
@@ -27,7 +28,7 @@ impl Centre {
         let entered = contact.entered_queue.since(contact.arrived);
         let first = contact.way.moments().is_empty().then(|| match first {
             Some(first) => Moment { after: Millis::ZERO, what: Happened::Enqueued(first) },
-            // It may have come from another one before ways were kept.
+            // It may have come from another queue before histories were recorded.
             None => {
                 let first = self.queues.get(queue).id().clone();
                 Moment { after: entered, what: Happened::Enqueued(first) }
@@ -49,7 +50,8 @@ impl Centre {
         }
     }
 
-    /// Makes room on a long way: its first moments count now, and go to the records.
+    /// Moves the oldest events of a full history to the records as a history chunk, and counts them
+    /// now.
     fn record_first_moments(&mut self, slot: Slot<Contact>) {
         let moments = self.contacts.get_mut(slot).way.take_first();
         let contact = self.contacts.get(slot);
@@ -61,7 +63,7 @@ impl Centre {
         let (earlier, carried) = match contact.way.passages() {
             Some(passages) => (passages.moments, passages.carried.clone()),
             None => {
-                // Every way begins in a queue.
+                // Every history begins in a queue.
                 let first = queues_on(&moments).next();
                 let first = first.unwrap_or_else(|| self.queues.get(contact.queue).id()).clone();
                 (0, CarryOver::at_arrival(first, origin.channel))
@@ -88,7 +90,7 @@ impl Centre {
     }
 }
 
-/// The service target by which contacts count in a queue, which may be gone since.
+/// Returns a queue's service level target, or no target if the queue was deleted.
 pub(super) fn target_of(queues: &Table<Queue>, queue: &QueueId) -> ServiceTarget {
     queues.by_key(queue.as_str()).map_or(ServiceTarget::NONE, |queue| queue.config.target)
 }

@@ -1,4 +1,4 @@
-//! Webhooks, and the gateways that send their events.
+//! Webhook configuration and delivery leases.
 
 use super::configure::check_revision;
 use super::{Outcome, unknown};
@@ -57,8 +57,8 @@ impl Centre {
         self.deleted(ObjectKind::Webhook, id.as_str())
     }
 
-    /// Notes who sends the events of a webhook, and how far they have come. Only the present sender says that: what another one
-    /// knows of it is older.
+    /// Takes or renews a gateway's lease on a webhook and records its delivery progress. Only the
+    /// current sender may report progress, since any other's is stale.
     pub(super) fn report_webhook(
         &mut self,
         id: &WebhookId,

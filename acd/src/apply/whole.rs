@@ -1,4 +1,4 @@
-//! Objects that are put with all their fields. Everything is checked before any of it changes.
+//! Updates of whole objects. All fields are validated before any is changed.
 
 use alloc::boxed::Box;
 use core::mem::take;
@@ -30,7 +30,7 @@ impl Centre {
         }
     }
 
-    /// The object of the same name as it is configured now. None: there is none.
+    /// Returns the current configuration of the object with the same id, if it exists.
     pub(crate) fn whole(&self, object: &Object) -> Option<Object> {
         match object.deletion(None) {
             Some(deletion) => self.deleted_by(&deletion),
@@ -38,7 +38,7 @@ impl Centre {
         }
     }
 
-    /// All settings of the centre.
+    /// Returns all settings of the centre.
     pub(crate) fn whole_settings(&self) -> WholeSettings {
         WholeSettings {
             config: self.settings.clone(),
@@ -50,8 +50,8 @@ impl Centre {
         }
     }
 
-    /// Refuses whoever puts a queue with another CRM, and is no admin: what gateways and pages say of customers leaves the
-    /// contact centre.
+    /// Requires the admin role to change a queue's CRM integration, because it sends customer data
+    /// outside the contact centre.
     pub(crate) fn check_crm(
         &mut self,
         principal: &PrincipalId,

@@ -1,4 +1,4 @@
-//! Agents and what they do.
+//! Agent rows and counts for dashboard snapshots.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -8,35 +8,35 @@ use crate::agent::{Agent, PassedOn, Presence};
 use crate::ids::{ContactId, QueueId};
 use crate::metrics::{AgentCounters, Block, OutgoingCounters};
 
-/// Agents by what they do, each counted once.
+/// Agent counts by state. Each agent is counted once.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct AgentTally {
-    /// Ready, with nothing to do: they can be offered contacts.
+    /// Available: ready and without contacts.
     pub free: u32,
     /// Logged in, with at least one contact or offer.
     pub busy: u32,
     /// Logged in, not ready and without contacts.
     pub not_ready: u32,
-    /// Session lost, whatever they have.
+    /// Session lost, with or without contacts.
     pub unreachable: u32,
     /// Not logged in.
     pub offline: u32,
-    /// Ready, with nothing to do, at a site that gets no offers.
+    /// Ready and without contacts, at a site that takes no offers.
     pub out_of_service: u32,
 }
 
 impl AgentTally {
-    /// Those with a session that is connected.
+    /// Returns the number of agents with a connected session.
     pub(crate) fn sessions(&self) -> u32 {
         self.free + self.busy + self.not_ready + self.out_of_service
     }
 
-    /// The number of agents in all.
+    /// Returns the total number of agents.
     pub(crate) fn total(&self) -> u32 {
         self.sessions() + self.unreachable + self.offline
     }
 
-    /// Counts an agent. `in_service`: whether their site is ([`Agent::is_in_service`]).
+    /// Counts an agent. `in_service` is the result of [`Agent::is_in_service`].
     pub(crate) fn add(&mut self, agent: &Agent, in_service: bool) {
         let count = match (&agent.presence, agent.is_busy()) {
             (Presence::Offline, _) => &mut self.offline,
@@ -50,19 +50,19 @@ impl AgentTally {
     }
 }
 
-/// Agents who are busy by what they do, each counted once.
+/// Counts of busy agents by activity. Each agent is counted once.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct BusyTally {
-    /// In conversation, in writing, or with a customer on hold.
+    /// Talking, handling a text contact, or with a customer on hold.
     pub talking: u32,
-    /// Before an offer, or being connected.
+    /// Being offered a contact or being connected.
     pub ringing: u32,
-    /// Wrapping up.
+    /// In wrap-up.
     pub wrapping_up: u32,
 }
 
 impl BusyTally {
-    /// Counts an agent who does this. Whoever is not busy does not count.
+    /// Counts an agent with this activity, unless the agent is not busy.
     pub(super) fn add(&mut self, doing: Doing) {
         let count = match doing {
             Doing::Talking | Doing::Writing | Doing::OnHold => &mut self.talking,
@@ -79,27 +79,27 @@ impl BusyTally {
 pub struct Work<'a> {
     /// Id of the contact.
     pub contact: &'a ContactId,
-    /// The word for its stage.
+    /// The name of the contact's stage.
     pub stage: &'static str,
-    /// The queue it is in, or was answered from.
+    /// The queue that the contact is in, or was answered from.
     pub queue: &'a QueueId,
 }
 
-/// One row of the board of agents.
+/// An agent's row in a dashboard snapshot.
 #[derive(Clone, Debug)]
 pub struct AgentRow<'a> {
-    /// The agent as in the state.
+    /// The agent's state.
     pub agent: &'a Agent,
-    /// Offers and contacts, in the order in which they came.
+    /// Offers and contacts, in arrival order.
     pub work: Vec<Work<'a>>,
-    /// Counters, as of now.
+    /// Current counters.
     pub metrics: Block<AgentCounters>,
-    /// Counters of the customers whom the agent called, as of now; none: never one.
+    /// Current outbound call counters, or `None` if the agent has never made an outbound call.
     pub outgoing: Option<Block<OutgoingCounters>>,
 }
 
 impl Board {
-    /// The agents who serve each queue. Costs one look at every agent.
+    /// Counts the agents of each queue. Scans all agents once.
     pub(crate) fn staff(&self) -> BTreeMap<&QueueId, AgentTally> {
         let queues = self.queues.iter().map(|queue| (queue.id(), AgentTally::default()));
         let mut staff: BTreeMap<_, _> = queues.collect();
@@ -114,12 +114,12 @@ impl Board {
         staff
     }
 
-    /// How many contacts an agent of this board let ring today.
+    /// Returns the number of offers that an agent missed today (RONA).
     pub fn let_ring(&self, agent: &Agent) -> u32 {
         agent.metrics.today_at(self.now, &self.settings).rona
     }
 
-    /// The row of an agent of this board.
+    /// Returns the row of an agent in this snapshot.
     pub fn agent_row<'a>(&'a self, agent: &'a Agent) -> AgentRow<'a> {
         let work = agent.work.iter().map(|slot| {
             let contact = self.contact(*slot);
@@ -132,7 +132,7 @@ impl Board {
             (Some(*token), Work { contact, stage: "wrap-up", queue })
         });
         let mut work: Vec<_> = work.chain(passed_on).collect();
-        // Tokens are drawn one after the other.
+        // Tokens increase monotonically.
         work.sort_by_key(|(token, _)| *token);
         AgentRow {
             agent,

@@ -22,23 +22,23 @@ use crate::timetable::Timetable;
 /// A configured object.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Configured {
-    /// A site as it is configured.
+    /// A site's configuration.
     Site(SiteConfig),
     /// A skill with its name.
     Skill(Skill),
     /// A calendar of opening hours.
     Calendar(Calendar),
-    /// A queue as it is configured.
+    /// A queue's configuration.
     Queue(Arc<QueueConfig>),
     /// The roster entry of an agent.
     Agent(Arc<AgentConfig>),
-    /// A principal with roles given by hand.
+    /// A principal with manually assigned roles.
     Principal(Principal),
     /// The settings of the centre.
     Settings(Settings),
 }
 
-/// The configuration as it was at one moment, whatever became of it since.
+/// An immutable snapshot of the configuration.
 pub struct Configuration {
     version: u32,
     sites: Fork<Site>,
@@ -53,7 +53,7 @@ pub struct Configuration {
 }
 
 impl Centre {
-    /// The configuration as it is now, between two entries.
+    /// Takes a snapshot of the configuration between two entries.
     pub fn configuration(&self) -> Configuration {
         Configuration {
             version: self.version,
@@ -71,21 +71,22 @@ impl Centre {
 }
 
 impl Configuration {
-    /// Version of the rules that the cluster goes by.
+    /// Returns the cluster's feature level.
     pub fn version(&self) -> u32 {
         self.version
     }
 
-    /// The objects with all their fields, and their revisions: kind by kind, each after what it refers to, by id.
+    /// Iterates over all objects with their revisions, grouped by kind in dependency order and
+    /// sorted by id.
     ///
-    /// Whoever takes their time with them holds no pages that change with every command: of queues
-    /// and agents only the configuration is kept.
+    /// Only the configuration of queues and agents is retained, so a slow consumer does not pin
+    /// pages that change with every command.
     pub fn wholes(self) -> impl Iterator<Item = (Object, Revision)> + Send + 'static {
         let Self { sites, skills, calendars, queues, agents, principals, .. } = self;
         let Self { settings: (settings, revision), timetables, choices, .. } = self;
         let sites = each(&sites, |s| (s.whole().into(), s.revision));
         let queues = each(&queues, |q| (q.whole().into(), q.revision));
-        // Their lists are shared until somebody asks for the agent.
+        // An agent's lists stay shared until the agent is yielded.
         let agents = each(&agents, |a| {
             let Agent { config, phone, teams, options, revision, .. } = a;
             (config.clone(), phone.clone(), teams.clone(), options.clone(), *revision)
@@ -109,8 +110,8 @@ impl Configuration {
             .chain([(settings.into(), revision)])
     }
 
-    /// The same with the fields that they had in the first version of the rules, without the lists that agents choose
-    /// from.
+    /// Like `wholes`, but with only the fields of feature level 1 and without reason and
+    /// disposition codes.
     pub fn objects(self) -> impl Iterator<Item = (Configured, Revision)> + Send + 'static {
         self.wholes().filter_map(|(object, revision)| {
             let object = match object {
@@ -141,12 +142,12 @@ fn by_id<T: Entity>(table: &Fork<T>) -> Vec<Slot<T>> {
     slots
 }
 
-/// Each object now: of tables that change all the time.
+/// Maps a table eagerly. For tables that change constantly.
 fn each<T: Entity, O>(table: &Fork<T>, object: impl Fn(&T) -> O) -> Vec<O> {
     by_id(table).into_iter().map(|slot| object(table.get(slot))).collect()
 }
 
-/// Each object when it is asked for: of tables that hardly change.
+/// Maps a table lazily. For tables that rarely change.
 fn later<T: Entity, O>(table: Fork<T>, object: impl Fn(&T) -> O) -> impl Iterator<Item = O> {
     by_id(&table).into_iter().map(move |slot| object(table.get(slot)))
 }

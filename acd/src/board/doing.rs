@@ -1,4 +1,4 @@
-//! What agents do now, as supervisors ask for it.
+//! Current agent activity, as shown to supervisors.
 
 use super::Board;
 use crate::agent::{Agent, Presence};
@@ -6,33 +6,33 @@ use crate::channel::Medium;
 use crate::contact::{Contact, Stage};
 use crate::time::LogTime;
 
-/// The activity of an agent. Of several contacts, the one that stands first here counts.
+/// An agent's activity. With several contacts, the variant declared first wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Doing {
-    /// Speaks with a customer.
+    /// Talking to a customer.
     Talking,
-    /// Answers a chat, an e-mail or a message.
+    /// Handling a chat, an e-mail or a message.
     Writing,
-    /// A customer and the agent are being connected.
+    /// Being connected to a customer.
     Connecting,
-    /// An offer waits for the agent's answer.
+    /// Being offered a contact.
     Ringing,
     /// The customer is on hold.
     OnHold,
-    /// Wraps up.
+    /// In wrap-up.
     WrapUp,
-    /// Has nothing to do, and can be offered contacts.
+    /// Idle and available for offers.
     Ready,
-    /// Has nothing to do, and cannot be offered any.
+    /// Idle and not available for offers.
     NotReady,
-    /// The session is lost, whatever the agent has.
+    /// The session is lost, with or without contacts.
     Unreachable,
     /// Not logged in.
     Offline,
 }
 
 impl Doing {
-    /// All of them, in their order.
+    /// All activities, in priority order.
     pub const ALL: [Self; 10] = [
         Self::Talking,
         Self::Writing,
@@ -46,7 +46,7 @@ impl Doing {
         Self::Offline,
     ];
 
-    /// The word for it.
+    /// Returns the name of this activity.
     pub fn word(self) -> &'static str {
         match self {
             Self::Talking => "talking",
@@ -62,7 +62,7 @@ impl Doing {
         }
     }
 
-    /// The activity of the agent of a contact, and its beginning.
+    /// Returns the activity of a contact's agent and its start time.
     pub(super) fn with(contact: &Contact) -> Option<(Self, LogTime)> {
         match contact.stage {
             Stage::Scheduled { .. } | Stage::Queued | Stage::Stranded { .. } => None,
@@ -82,13 +82,13 @@ impl Doing {
 }
 
 impl Board {
-    /// The activity of an agent of this board, and its beginning. Looks at each contact of the agent.
+    /// Returns an agent's activity and its start time. Scans the agent's contacts.
     pub fn doing(&self, agent: &Agent) -> (Doing, LogTime) {
         let idle = match agent.presence {
             Presence::Offline => return (Doing::Offline, agent.activity_since),
             Presence::Unreachable { .. } => return (Doing::Unreachable, agent.activity_since),
             Presence::Ready => (Doing::Ready, agent.idle_since),
-            // A call that the agent makes meanwhile does not end a break.
+            // An outbound call during a break does not end the break.
             Presence::NotReady(_) => {
                 let since = agent.stretch.as_deref().map(|stretch| stretch.since);
                 (Doing::NotReady, since.unwrap_or(agent.activity_since))

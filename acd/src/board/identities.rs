@@ -1,4 +1,4 @@
-//! People and machines that have an identity.
+//! Snapshots of user and machine identities.
 
 use alloc::collections::BTreeSet;
 use alloc::sync::Arc;
@@ -13,8 +13,10 @@ use crate::sign_in::SignInSession;
 use crate::ssh_key::SshKeys;
 use crate::table::Fork;
 
-/// Principals with roles by hand, SSH keys, passwords, invitations, sessions, or certificates that were listed or revoked, as
-/// they were at one moment. Those of whom only is known that they were removed are not among them.
+/// A snapshot of the principals that have manually assigned roles, SSH keys, passwords,
+/// invitations, sessions, or listed or revoked certificates.
+///
+/// Principals known only as having been removed are excluded.
 pub struct Identities {
     holders: Fork<Holder>,
     principals: Fork<Principal>,
@@ -25,7 +27,7 @@ pub struct Identities {
 }
 
 impl Centre {
-    /// Takes the principals as they are now, between two entries.
+    /// Takes a snapshot of the principals between two entries.
     pub fn identities(&self) -> Identities {
         Identities {
             holders: self.holders.fork(),
@@ -39,7 +41,7 @@ impl Centre {
 }
 
 impl Identities {
-    /// The first `count` names after `after`, rising. Looks at all of them.
+    /// Returns the first `count` names after `after`, in ascending order. Scans all principals.
     pub fn after(&self, after: &str, count: usize) -> Vec<PrincipalId> {
         let holders = self.holders.iter().filter(|holder| holder.removed().is_none());
         let names = holders.map(|holder| &holder.id);

@@ -1,4 +1,5 @@
-//! When an agent's activity is long: near a limit of the queue, or far above its average.
+//! Thresholds at which an agent's activity counts as long: near a queue limit, or far above the
+//! queue's average.
 
 use super::{Board, Doing};
 use crate::agent::Agent;
@@ -7,28 +8,28 @@ use crate::metrics::QueueCounters;
 use crate::queue::Queue;
 use crate::time::{LogTime, Millis};
 
-/// A conversation is long if it takes this many times the average of its queue today.
+/// A conversation is long at this multiple of its queue's average handle time today.
 const AVERAGES: u64 = 3;
-/// The longest time that customers usually put up with on hold.
+/// The longest hold that customers usually tolerate.
 const HOLD_MAX: Millis = Millis::minutes(2);
-/// The longest usual break: a meal.
+/// The longest usual break, which is a meal break.
 const BREAK_MAX: Millis = Millis::hours(1);
 
-/// What an agent's work in a queue is measured by.
+/// The limits and averages against which an agent's work in a queue is measured.
 #[derive(Clone, Copy, Debug)]
 pub struct Pace {
-    /// The time for which an offer rings. 0: there is no limit.
+    /// The offer timeout, or 0 for no limit.
     pub ring: Millis,
-    /// The same for connecting.
+    /// The connect timeout, or 0 for no limit.
     pub connect: Millis,
-    /// The same for wrap-up.
+    /// The wrap-up time, or 0 for no limit.
     pub wrap_up: Millis,
-    /// The counters of the queue today.
+    /// The queue's counters for today.
     pub today: QueueCounters,
 }
 
 impl Doing {
-    /// After how long it is long. None: it may take any time.
+    /// Returns the duration after which this activity is long, or `None` if there is no threshold.
     pub fn long_after(self, pace: impl FnOnce() -> Option<Pace>) -> Option<Millis> {
         match self {
             Self::Talking | Self::Writing => {
@@ -47,7 +48,8 @@ impl Doing {
 }
 
 impl Board {
-    /// The time from which on what an agent does is long. None: it may take any time.
+    /// Returns the time at which an agent's current activity becomes long, or `None` if there is no
+    /// threshold.
     pub fn long_from(&self, agent: &Agent) -> Option<LogTime> {
         let (doing, since) = self.doing(agent);
         let pace = |queue: &Queue| Pace {
@@ -60,7 +62,7 @@ impl Board {
         Some(since.plus(after))
     }
 
-    /// The queue of the contact with which an agent does this since then.
+    /// Returns the queue of the contact behind an agent's activity.
     fn queue_of(&self, agent: &Agent, doing: (Doing, LogTime)) -> Option<&Queue> {
         let mut at_hand = agent.work.iter().map(|slot| self.contact(*slot));
         if let Some(contact) = at_hand.find(|contact| Doing::with(contact) == Some(doing)) {
@@ -71,7 +73,7 @@ impl Board {
     }
 }
 
-/// The beginning of the last quarter of a limit. None: there is no limit.
+/// Returns three quarters of `limit`, or `None` if there is no limit.
 fn near(limit: Millis) -> Option<Millis> {
     (limit > Millis::ZERO).then_some(Millis(limit.0 / 4 * 3))
 }

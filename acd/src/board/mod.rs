@@ -1,13 +1,13 @@
-//! Boards: rows of queues, sites, agents and contacts.
+//! Dashboard snapshots, with rows for queues, sites, agents and contacts.
 //!
 //! ```text
-//! Centre::board → Board (forks; the centre goes on) → rows, sorted and counted at leisure
+//! Centre::board → Board (a fork; the centre keeps running) → rows, sorted and counted later
 //! ```
 //!
-//! Rows need a look at every agent or contact: a few milliseconds for 100,000 contacts. The centre
-//! is not held up for that long: a [`Board`] is a fork of its tables, which copies a pointer per 32
-//! entities. While a board lives, each command copies the pages it changes, once; drop it when the
-//! rows are told.
+//! Computing rows scans every agent or contact, which takes a few milliseconds for 100,000
+//! contacts. To avoid blocking the centre, a [`Board`] forks its tables at a cost of one pointer
+//! per 32 entities. While a snapshot is alive, each page is copied on its first write, so drop the
+//! snapshot once the rows have been sent.
 
 mod agents;
 mod configuration;
@@ -46,11 +46,11 @@ pub use past::PastSeen;
 pub use queues::{QueueLately, QueueRow};
 pub use sites::SiteRow;
 
-/// The contact centre as it was at one moment, whatever became of it since. It can be sent to
-/// another thread and read there.
+/// An immutable dashboard snapshot of the contact centre. It can be sent to and read on another
+/// thread.
 pub struct Board {
     now: LogTime,
-    /// Version of the rules.
+    /// The feature level.
     pub(crate) rules: u32,
     settings: Settings,
     numbers: Option<NumberPlan>,
@@ -64,7 +64,7 @@ pub struct Board {
 }
 
 impl Centre {
-    /// Takes a board of the state as it is now, between two entries.
+    /// Takes a dashboard snapshot between two entries.
     pub fn board(&self) -> Board {
         Board {
             now: self.clocks.now,
@@ -81,96 +81,96 @@ impl Centre {
         }
     }
 
-    /// The slot of an agent in a board that is taken now.
+    /// Returns an agent's slot, valid in a snapshot taken now.
     pub fn agent_slot(&self, id: &AgentId) -> Option<Slot<Agent>> {
         self.agents.find(id.as_str())
     }
 
-    /// The slot of a live contact in a board that is taken now.
+    /// Returns a live contact's slot, valid in a snapshot taken now.
     pub fn contact_slot(&self, id: &ContactId) -> Option<Slot<Contact>> {
         self.contacts.find(id.as_str())
     }
 }
 
 impl Board {
-    /// The same at a later moment of log time, up to which nothing else happened: who waits has been waiting
-    /// until then.
+    /// Advances the snapshot's log time to `now`, assuming that nothing else happened. Waiting
+    /// times grow accordingly.
     #[must_use]
     pub fn at(self, now: LogTime) -> Self {
         Self { now: self.now.max(now), ..self }
     }
 
-    /// Log time then.
+    /// Returns the snapshot's log time.
     pub fn now(&self) -> LogTime {
         self.now
     }
 
-    /// The names under which a customer may be recorded who is asked for by this one, each in its
-    /// [canonical](crate::naming::canonical) form: a number also in full, and as lines show it.
+    /// Returns the [canonical](crate::naming::canonical) names under which `customer` may be
+    /// recorded. For a phone number, these include the full form and the forms that trunks present.
     pub fn names_of(&self, customer: &str) -> Vec<String> {
         let (general, sites) = self.number_plans();
         recorded_names(customer, general, &sites)
     }
 
-    /// The numbering plan of the settings, and those of the sites that have their own.
+    /// Returns the default numbering plan and the site-specific ones.
     pub fn number_plans(&self) -> (Option<&NumberPlan>, Vec<&NumberPlan>) {
         let sites = self.sites.iter().filter_map(|site| site.options.numbers.as_ref());
         (self.numbers.as_ref(), sites.collect())
     }
 
-    /// Live contacts, in no order that means anything.
+    /// Iterates over live contacts in arbitrary order.
     pub fn contacts(&self) -> impl Iterator<Item = &Contact> {
         self.contacts.iter()
     }
 
-    /// Those of them who are customers, and not questions to colleagues: only they are counted. Whose place alone is kept waits
-    /// elsewhere.
+    /// Iterates over the live contacts that count as customers. Excludes consultations and calls
+    /// that are only kept for an island.
     pub fn customers(&self) -> impl Iterator<Item = &Contact> {
         self.contacts().filter(|contact| contact.is_customer(self.rules) && !contact.is_kept())
     }
 
-    /// Agents, in no order that means anything.
+    /// Iterates over agents in arbitrary order.
     pub fn agents(&self) -> impl Iterator<Item = &Agent> {
         self.agents.iter()
     }
 
-    /// A contact that is there.
+    /// Returns the contact in `slot`, which must be occupied.
     pub fn contact(&self, slot: Slot<Contact>) -> &Contact {
         self.contacts.get(slot)
     }
 
-    /// An agent who is there.
+    /// Returns the agent in `slot`, which must be occupied.
     pub fn agent(&self, slot: Slot<Agent>) -> &Agent {
         self.agents.get(slot)
     }
 
-    /// The queue a contact is in.
+    /// Returns the queue in `slot`.
     pub fn queue(&self, slot: Slot<Queue>) -> &Queue {
         self.queues.get(slot)
     }
 
-    /// A site that an entity refers to.
+    /// Returns the site in `slot`.
     pub fn site(&self, slot: Slot<Site>) -> &Site {
         self.sites.get(slot)
     }
 
-    /// The nodes of a site, by number.
+    /// Returns a site's nodes, sorted by id.
     pub(crate) fn nodes_of(&self, site: Slot<Site>) -> Vec<NodeId> {
         self.nodes.values().filter(|node| node.site == site).map(|node| node.id).collect()
     }
 
-    /// The site an agent works at; for agents without a session, the home site.
+    /// Returns the site of an agent's session, or the home site if there is no session.
     pub fn works_at<'a>(&'a self, agent: &'a Agent) -> &'a SiteId {
         agent.session.map_or(agent.home_site(), |session| self.site(session.site).id())
     }
 
-    /// Whether a contact is within a limit.
+    /// Returns whether a contact is within `scope`.
     pub fn covers(&self, scope: &Scope, contact: &Contact) -> bool {
         let with = contact.stage.engagement().map(|with| self.agent(with.agent));
         scope.has_contact(self.queue(contact.queue).id(), with)
     }
 
-    /// The agent a contact is with.
+    /// Returns the agent that has the contact, if any.
     pub fn with(&self, contact: &Contact) -> Option<With> {
         let with = contact.stage.engagement()?;
         Some(With {
@@ -182,8 +182,8 @@ impl Board {
         })
     }
 
-    /// Number of customers of its queue in an earlier place; none: it does not wait. Costs one look at
-    /// every contact.
+    /// Returns the number of customers ahead of `contact` in its queue, or `None` if it is not
+    /// waiting. Scans all contacts.
     pub fn ahead(&self, contact: &Contact) -> Option<u32> {
         if contact.stage != Stage::Queued {
             return None;

@@ -1,4 +1,4 @@
-//! Names for people to read where others have only ids.
+//! Resolves ids to display names.
 
 use alloc::borrow::ToOwned;
 use alloc::boxed::Box;
@@ -10,22 +10,24 @@ use alloc::vec::Vec;
 use super::Board;
 
 impl Board {
-    /// The names of agents, in the order of their ids. Whoever is no agent keeps the id, and agents who share a name have
-    /// theirs beside it. Costs two looks at every agent.
+    /// Returns the display names of the agents in `ids`, in the same order.
+    ///
+    /// An unknown id is returned unchanged, and an ambiguous name is followed by the id. Scans all
+    /// agents twice.
     pub fn names_of_agents(&self, ids: &[String]) -> Vec<String> {
         names(ids, &|| {
             Box::new(self.agents().map(|agent| (agent.id().as_str(), agent.name().as_str())))
         })
     }
 
-    /// The same of queues.
+    /// Like `names_of_agents`, for queues.
     pub fn names_of_queues(&self, ids: &[String]) -> Vec<String> {
         names(ids, &|| {
             Box::new(self.queues.iter().map(|it| (it.id().as_str(), it.config.name.as_str())))
         })
     }
 
-    /// The same of sites.
+    /// Like `names_of_agents`, for sites.
     pub fn names_of_sites(&self, ids: &[String]) -> Vec<String> {
         names(ids, &|| {
             Box::new(self.sites.iter().map(|it| (it.id().as_str(), it.config.name.as_str())))
@@ -33,10 +35,10 @@ impl Board {
     }
 }
 
-/// Ids with their names.
+/// An iterator over `(id, name)` pairs.
 type Named<'a> = Box<dyn Iterator<Item = (&'a str, &'a str)> + 'a>;
 
-/// `all` gives each id that there is, with its name.
+/// Resolves `ids` to names. `all` yields every existing id with its name.
 fn names<'a>(ids: &[String], all: &dyn Fn() -> Named<'a>) -> Vec<String> {
     if ids.is_empty() {
         return Vec::new();
@@ -62,7 +64,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_id_is_told_only_where_the_name_is_missing_or_not_enough() {
+    fn id_is_shown_only_for_missing_or_ambiguous_names() {
         let all = [("anna", "Anna"), ("ivan", "Ivan"), ("ivan-2", "Ivan"), ("olha", "Olha")];
         let ids = ["ivan-2", "olena", "anna"].map(str::to_owned);
         assert_eq!(names(&ids, &|| Box::new(all.into_iter())), ["Ivan (ivan-2)", "olena", "Anna"]);

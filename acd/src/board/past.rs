@@ -1,4 +1,4 @@
-//! The earlier contacts that agents see on the card of a customer.
+//! Visibility of a customer's earlier contacts in an agent's screen pop.
 
 use alloc::collections::BTreeSet;
 
@@ -10,20 +10,23 @@ use crate::contact::Contact;
 use crate::ids::QueueId;
 use crate::queue::Queue;
 
-/// The queues of which an agent sees the earlier contacts of a customer.
+/// The queues whose earlier contacts an agent may see.
 pub struct PastSeen(Option<BTreeSet<QueueId>>);
 
 impl PastSeen {
-    /// Whether earlier contacts of this queue are among them. Of one that was deleted nobody sees any.
+    /// Returns whether earlier contacts of `queue` are visible. Those of a deleted queue are not.
     pub fn has(&self, queue: &QueueId) -> bool {
         self.0.as_ref().is_none_or(|queues| queues.contains(queue))
     }
 }
 
 impl Board {
-    /// What an agent sees of a customer. `has`: the contact that the agent has, or is asked about; none: they have passed it on.
-    /// Its queue counts as one that the agent serves, as agents also get contacts of others. But it does not if an agent was
-    /// named for it, or has called the customer: they may have chosen the queue, by a promise or by that call.
+    /// Returns the queues whose earlier contacts `agent` may see.
+    ///
+    /// `has` is the contact that the agent has or is consulted about, or `None` after a transfer.
+    /// Its queue counts as served, because agents also get contacts from other queues. This does
+    /// not apply to a preferred agent or an outbound call, where the agent may have chosen the
+    /// queue.
     pub fn past_seen(&self, agent: &Agent, has: Option<&Contact>) -> PastSeen {
         if self.rules < 4 {
             return PastSeen(None);

@@ -1,4 +1,4 @@
-//! Queues and who waits in them.
+//! Queue rows for dashboard snapshots.
 
 use alloc::collections::BTreeMap;
 use alloc::vec;
@@ -13,55 +13,55 @@ use crate::metrics::{Block, OutgoingCounters, QueueCounters};
 use crate::queue::Queue;
 use crate::time::{LogTime, Millis};
 
-/// One row of the board of queues.
+/// A queue's row in a dashboard snapshot.
 #[derive(Clone, Debug)]
 pub struct QueueRow<'a> {
-    /// The queue as in the state.
+    /// The queue's state.
     pub queue: &'a Queue,
-    /// Whether it takes contacts now: its calendar is open, and it is not closed at once.
+    /// Whether the queue is within its opening hours and not manually closed.
     pub is_open: bool,
-    /// When it takes contacts again, as far as its calendar goes; none: it is open.
+    /// Time at which the queue reopens, as far as its calendar extends. `None` if it is open.
     pub opens: Option<LogTime>,
-    /// Contacts that wait.
+    /// Waiting contacts.
     pub waiting: u32,
-    /// Contacts before an agent or being connected.
+    /// Contacts being offered or connected.
     pub offered: u32,
-    /// Contacts with an agent, wrap-up included.
+    /// Contacts with an agent, including wrap-up.
     pub connected: u32,
     /// Contacts whose ingress is gone.
     pub stranded: u32,
-    /// Customers who wait, and whom [nobody on duty](Board::unserved) can take now or soon.
+    /// Waiting customers that [no agent on duty](Board::unserved) can take now or soon.
     pub unserved: u32,
-    /// The longest wait in it so far.
+    /// The longest current wait.
     pub oldest_wait: Option<Millis>,
-    /// Agents who serve it.
+    /// The agents who serve the queue.
     pub agents: AgentTally,
-    /// Counters, as of now.
+    /// Current counters.
     pub metrics: Block<QueueCounters>,
-    /// Counters of the customers whom agents called on its behalf, as of now; none: never one.
+    /// Current counters of outbound calls for this queue, or `None` if there have never been any.
     pub outgoing: Option<Block<OutgoingCounters>>,
-    /// The wait that a contact which arrives now should expect.
+    /// The expected wait of a contact that arrives now.
     pub expected: ExpectedWait,
 }
 
-/// The recent service of a queue.
+/// A queue's recent service statistics.
 #[derive(Clone, Debug)]
 pub struct QueueLately<'a> {
-    /// The queue as in the state.
+    /// The queue's state.
     pub queue: &'a Queue,
-    /// Counters of the running interval and the one before.
+    /// Counters for the current and previous intervals.
     pub counted: QueueCounters,
-    /// Counters by which it is judged now, see [`QueueCounters::lately`].
+    /// Counters for the current service level. See [`QueueCounters::lately`].
     pub now: QueueCounters,
-    /// Counters of the day.
+    /// Today's counters.
     pub today: QueueCounters,
-    /// The longest wait in it so far.
+    /// The longest current wait.
     pub longest_wait: Option<Millis>,
-    /// Customers who wait, and whom [nobody on duty](Board::unserved) can take now or soon.
+    /// Waiting customers that [no agent on duty](Board::unserved) can take now or soon.
     pub unserved: u32,
 }
 
-/// Counts of one queue while the board is being worked out.
+/// Accumulator for one queue's row.
 #[derive(Clone, Copy, Default)]
 struct Count {
     waiting: u32,
@@ -69,10 +69,10 @@ struct Count {
     connected: u32,
     stranded: u32,
     oldest_wait: Option<Millis>,
-    /// Its first in line, and how long that one has been waiting.
+    /// The position and wait of the contact at the head of the queue.
     first: Option<(QueuePosition, Millis)>,
     agents: AgentTally,
-    /// Agents who could be offered contacts.
+    /// Ready agents at sites in service.
     ready: u64,
 }
 
@@ -97,7 +97,8 @@ impl Count {
 }
 
 impl Board {
-    /// The rows of all queues, or of one, by id. Costs one look at every agent and contact.
+    /// Returns the rows of all queues, or just of `only`, sorted by id. Scans all agents and
+    /// contacts.
     pub fn queue_rows(&self, only: Option<&QueueId>) -> Vec<QueueRow<'_>> {
         let wanted = |queue: &Queue| only.is_none_or(|id| queue.id() == id);
         let mut counts = vec![Count::default(); self.queues.slots_max()];
@@ -127,8 +128,8 @@ impl Board {
         rows.collect()
     }
 
-    /// The longest wait in any queue, and that queue; of equals the one whose queue is first by id. Costs
-    /// one look at every contact.
+    /// Returns the queue with the longest current wait, and that wait. Ties go to the lowest queue
+    /// id. Scans all contacts.
     pub fn longest_wait(&self) -> Option<(QueueId, Millis)> {
         let waiting = self.customers().filter(|contact| contact.stage == Stage::Queued);
         let waits = waiting
@@ -137,8 +138,8 @@ impl Board {
         longest.map(|(wait, queue)| (queue.clone(), wait))
     }
 
-    /// The recent service of all queues, in no order that means anything. Costs two looks at every
-    /// contact.
+    /// Returns the recent service statistics of all queues, in arbitrary order. Scans all contacts
+    /// twice.
     pub fn queues_lately(&self) -> Vec<QueueLately<'_>> {
         let mut longest: Vec<Option<Millis>> = vec![None; self.queues.slots_max()];
         for contact in self.customers().filter(|contact| contact.stage == Stage::Queued) {
@@ -158,8 +159,8 @@ impl Board {
         lately.collect()
     }
 
-    /// The calendars by which queues go and that have no opening hours from some time within `soon` on, by
-    /// id. Their queues count as open then.
+    /// Returns the calendars in use that run out within `soon`, sorted by id. Their queues count as
+    /// open after that.
     pub fn calendars_that_end(&self, soon: Millis) -> Vec<&CalendarId> {
         let is_used = |id: &CalendarId| {
             self.queues.iter().any(|queue| queue.config.calendar.as_ref() == Some(id))

@@ -1,4 +1,4 @@
-//! Sites and who works there.
+//! Site rows for dashboard snapshots.
 
 use alloc::collections::BTreeMap;
 use alloc::vec;
@@ -14,28 +14,29 @@ use crate::site::Site;
 use crate::table::Slot;
 use crate::time::Millis;
 
-/// One row of the board of sites.
+/// A site's row in a dashboard snapshot.
 #[derive(Clone, Debug)]
 pub struct SiteRow<'a> {
-    /// The site as in the state.
+    /// The site's state.
     pub site: &'a Site,
-    /// Its nodes, by number.
+    /// The site's nodes, sorted by id.
     pub nodes: Vec<NodeId>,
-    /// Agents who work there; offline ones where they belong.
+    /// Agents working at the site. Offline agents count at their home site.
     pub agents: AgentTally,
-    /// The busy ones, by what they do.
+    /// Busy agents by activity.
     pub busy: BusyTally,
-    /// Contacts that wait, or are stranded, with their media there.
+    /// Waiting or stranded contacts whose media is at the site.
     pub waiting: u32,
-    /// Contacts that are with agents there.
+    /// Contacts with agents at the site.
     pub engaged: u32,
-    /// Contacts with their media there that agents have, by the site of the agent, the most first.
+    /// Engaged contacts whose media is at the site, counted by their agent's site, in descending
+    /// order.
     pub carried_by: Vec<(&'a SiteId, u32)>,
-    /// Counters, as of now.
+    /// Current counters.
     pub metrics: Block<QueueCounters>,
-    /// Time its agents had at least one contact, of the day, with what goes on.
+    /// Today's handling time of the site's agents, including current activity.
     pub handling: Millis,
-    /// Time its agents were ready without one, of the day, with what goes on.
+    /// Today's available time of the site's agents, including current activity.
     pub available: Millis,
 }
 
@@ -50,16 +51,16 @@ struct Count {
 }
 
 impl Board {
-    /// The rows of all sites, by id. Costs one look at every agent, and two at every contact.
+    /// Returns the rows of all sites, sorted by id. Scans all agents and contacts.
     pub fn site_rows(&self) -> Vec<SiteRow<'_>> {
         self.site_rows_within(&Scope::default())
     }
 
-    /// The same, with the agents and contacts alone that are within a limit. Counters, which have everybody's, are left out
-    /// of sites that it does not name.
+    /// Like `site_rows`, counting only agents and contacts within `scope`. Counters cannot be
+    /// filtered, so they are omitted for sites outside the scope.
     pub fn site_rows_within(&self, scope: &Scope) -> Vec<SiteRow<'_>> {
         let mut counts = vec![Count::default(); self.sites.slots_max()];
-        // By the site of the media, then by that of the agent.
+        // Keyed by media site, then by agent site.
         let mut carried = BTreeMap::<Slot<Site>, BTreeMap<Slot<Site>, u32>>::new();
         for contact in self.contacts().filter(|contact| self.covers(scope, contact)) {
             if let Some(with) = contact.stage.engagement() {

@@ -1,13 +1,16 @@
-//! Unserved customers: they wait, and nobody on duty can take them now or soon. Alarms, lists, pages and metrics all go by
-//! this count.
+//! Unserved customers: waiting contacts that no agent on duty can take now or soon. Alarms, lists,
+//! the web app and metrics all use this count.
 //!
-//! An agent is on duty who is ready, or will be when a call is over. So a queue whose agents all talk is busy, and one whose
-//! agents all let a call ring is unserved. Nobody serves a customer whom they have declined. "Soon" is [`SOON`]: a customer is judged by what they will demand then.
+//! An agent is on duty if ready, or due to be ready after a call. A queue whose agents are all
+//! talking is therefore busy, while one whose agents have all missed a call is unserved. An agent
+//! does not serve a customer that they have declined. "Soon" is [`SOON`]: each customer is
+//! evaluated with the demand it will have by then.
 //!
-//! Only those count who need somebody now: callers, customers in a chat, and callbacks that are due. They also count in a queue
-//! that has closed since. Mail and messages wait for the next shift, and stranded callers for their front end.
+//! Only real-time contacts count: calls, chats and due callbacks, even in a queue that has since
+//! closed. E-mails and messages wait for the next shift, and stranded callers for their ingress.
 //!
-//! Cost: a look at every contact and every agent. Equal agents and equal demands are compared once.
+//! The computation scans all contacts and agents, and compares each class of agents with each
+//! distinct demand once.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::sync::Arc;
@@ -27,18 +30,18 @@ use crate::queue::Queue;
 use crate::table::{Find, Index, Slot};
 use crate::time::{LogTime, Millis};
 
-/// Steps, cool-downs and overflows that come within this time count as if they had come.
+/// Steps, cool-down ends and overflows within this time are treated as having happened.
 const SOON: Millis = Millis::minutes(1);
-/// Agents that are looked for. A customer may exclude all others.
+/// Number of candidate agents to find per demand: one more than a contact can exclude.
 const FOUND_MAX: usize = PAST_OFFERS_MAX + 1;
 
-/// Agents on duty who are equally eligible, with the media that each takes.
+/// A class of equally eligible agents on duty, with the media that each takes.
 type Class = (SupplyKey, Vec<(Slot<Agent>, Media)>);
 
-/// Calls that rang in vain in queues where that leaves agents ready: for whom, and until when.
+/// Missed calls in `ring_again` queues, as the agent and the end time of the offer.
 type InVain<'a> = BTreeSet<(&'a AgentId, LogTime)>;
 
-/// The agents on duty, and whom each demand finds among them.
+/// The agents on duty, with a cache of candidates per demand.
 struct Duty<'a> {
     board: &'a Board,
     queues: Index<'a, Queue>,
@@ -47,7 +50,7 @@ struct Duty<'a> {
 }
 
 impl Board {
-    /// Numbers of unserved customers, by the slots of their queues. `with`: as if this agent were ready.
+    /// Counts unserved customers per queue slot. The agent `with`, if any, is treated as ready.
     pub(super) fn unserved(&self, with: Option<&AgentId>) -> Vec<u32> {
         let mut unserved = vec![0; self.queues.slots_max()];
         let in_vain = self.rang_in_vain();
@@ -59,7 +62,8 @@ impl Board {
         unserved
     }
 
-    /// The queues with unserved customers whom this agent could take, if ready. None while the agent is on duty, or not there.
+    /// Returns the queues with unserved customers that this agent could take if ready. Empty if the
+    /// agent is on duty or disconnected.
     pub fn missed_by(&self, agent: &Agent) -> Vec<&QueueId> {
         if agent.live_session().is_none() || agent.media_on_duty() == agent.media_taken() {
             return Vec::new();
@@ -73,8 +77,11 @@ impl Board {
         missed.map(|slot| self.queue(slot).id()).collect()
     }
 
-    /// Whether somebody should be with the customer now. Whoever waits for one agent does so only while that one is there. A call
-    /// is as good as waiting while it rings where the last one rang in vain, or where it was declined before.
+    /// Returns whether a contact needs an agent now.
+    ///
+    /// A contact with a preferred agent does not, because it waits only while that agent is on
+    /// duty. A ringing call counts as waiting if its agent missed the last call or has declined
+    /// this one before.
     fn needs_somebody(&self, contact: &Contact, in_vain: &InVain<'_>) -> bool {
         let is_urgent = !matches!(contact.channel, Channel::Email | Channel::Message);
         let waits = match contact.stage {
@@ -100,7 +107,8 @@ impl Board {
             let is_called = contact.waits_as() == Channel::Callback;
             let is_in_vain = move |past: &&PastOffer| match past.end {
                 OfferEnd::Rona => true,
-                // The agent has accepted at a desktop. Of a callback, it may be the customer who did not answer.
+                // The agent accepted on the desktop. For a callback, the customer may be the one
+                // who did not answer.
                 OfferEnd::BridgeFailed => !is_called,
                 _ => false,
             };
@@ -109,7 +117,7 @@ impl Board {
         past.map(|past| (&past.agent, past.ended)).collect()
     }
 
-    /// Whether an agent is ready, but has let the last call ring.
+    /// Returns whether an agent is still ready after missing the last call.
     fn lets_ring(&self, agent: &Agent, in_vain: &InVain<'_>) -> bool {
         in_vain.contains(&(agent.id(), agent.idle_since))
             && matches!(self.doing(agent).0, Doing::Connecting | Doing::Ringing | Doing::Ready)
@@ -120,7 +128,7 @@ impl<'a> Duty<'a> {
     fn of(board: &'a Board, with: Option<&AgentId>, in_vain: &InVain<'_>) -> Self {
         let (queues, skills) = (Index::of(&board.queues), Index::of(&board.skills));
         let mut classes: Vec<Class> = Vec::new();
-        // Most agents share their profile with others, and it is enough to read that once.
+        // Most agents share a profile, so classify each profile once.
         let mut known = BTreeMap::new();
         for slot in board.agents.slots() {
             let agent = board.agent(slot);
@@ -155,7 +163,8 @@ impl<'a> Duty<'a> {
         Self { board, queues, classes, found: BTreeMap::new() }
     }
 
-    /// Whether somebody on duty can take the customer now or soon, in this queue or the one where the customer goes next.
+    /// Returns whether an agent on duty can take the contact now or soon, in its queue or its
+    /// overflow queue.
     fn serves(&mut self, contact: &Contact) -> bool {
         let waited = Millis(self.board.now.since(contact.entered_queue).0.saturating_add(SOON.0));
         let demand = self.demand_after(contact, waited);
@@ -163,7 +172,7 @@ impl<'a> Duty<'a> {
         self.finds(contact, demand) || next.is_some_and(|demand| self.finds(contact, demand))
     }
 
-    /// What a customer demands after such a wait in the queue.
+    /// Returns a contact's demand after waiting for `waited` in its queue.
     fn demand_after(&self, contact: &Contact, waited: Millis) -> DemandKey {
         let queue = self.board.queue(contact.queue);
         let site = self.board.site(contact.site);
@@ -178,12 +187,12 @@ impl<'a> Duty<'a> {
         demand
     }
 
-    /// What the customer demands in the queue that comes next, if the wait in this one is over then.
+    /// Returns a contact's demand in the overflow queue, if it overflows after `waited`.
     fn next_demand(&self, contact: &Contact, waited: Millis, now: &DemandKey) -> Option<DemandKey> {
         let config = &self.board.queue(contact.queue).config;
         let Overflow::Queue(next) = &config.overflow else { return None };
         let channel = contact.waits_as();
-        // Callbacks wait for as long as it takes.
+        // Callbacks have no maximum wait.
         let is_over = config.wait_max != Millis::ZERO && waited >= config.wait_max;
         if !is_over || channel == Channel::Callback {
             return None;
@@ -195,7 +204,7 @@ impl<'a> Duty<'a> {
         queue.config.channels.contains(channel).then_some(demand)
     }
 
-    /// Whether somebody on duty may take what is demanded, and is not excluded by the customer then.
+    /// Returns whether an agent on duty matches `demand` and will not be excluded by the contact.
     fn finds(&mut self, contact: &Contact, demand: DemandKey) -> bool {
         let Self { board, queues, classes, found } = self;
         let medium = demand.channel.medium();
@@ -211,8 +220,8 @@ impl<'a> Duty<'a> {
     }
 }
 
-/// Whether an agent has declined a customer since anybody has last accepted them. If all offers that are remembered were
-/// declined, so may those before them.
+/// Returns whether an agent has declined the contact since it was last accepted. If all remembered
+/// offers were declined, earlier ones are assumed to have been too.
 fn has_declined(agent: &Agent, contact: &Contact) -> bool {
     use OfferEnd::{BridgeFailed, BridgeTimeout, Declined, Transferred};
     let is_unanswered =
@@ -224,7 +233,7 @@ fn has_declined(agent: &Agent, contact: &Contact) -> bool {
     declined().any(|past| past.agent == *agent.id()) || declined().count() == PAST_OFFERS_MAX
 }
 
-/// The first agents who may take what is demanded.
+/// Returns the first `FOUND_MAX` agents that match `demand`.
 fn look_for(demand: &Demand, medium: Medium, classes: &[Class]) -> Vec<Slot<Agent>> {
     let fit = classes.iter().filter(|(supply, _)| demand.fit(supply).is_some());
     let agents = fit.flat_map(|(_, agents)| agents);

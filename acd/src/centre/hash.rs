@@ -1,12 +1,12 @@
-//! The state hash, by which replicas find out whether they agree: the sum of a hash for each entity.
+//! The state hash, which replicas compare to detect divergence. It is the sum of per-entity hashes.
 //!
 //! ```text
-//! Centre::state_to_hash → StateToHash (pointers; the centre goes on) → state_hash
+//! Centre::state_to_hash → StateToHash (pointers; the centre keeps running) → state_hash
 //! ```
 //!
-//! What many commands change is hashed when somebody asks: up to ten thousand agents, a thousand contacts,
-//! some hundred queues, and the counters of a quarter of an hour. That takes milliseconds, and entries need not wait
-//! for it. Only a checkpoint does, as its event has the hash.
+//! Frequently changed entities are hashed on demand: up to 10,000 agents, 1,000 contacts, a few
+//! hundred queues and one interval's statistics. That takes milliseconds but does not block
+//! entries, except for a checkpoint, whose event carries the hash.
 
 use alloc::sync::Arc;
 
@@ -21,8 +21,9 @@ use crate::report::Tally;
 use crate::site::Site;
 use crate::table::{Entity, Fork, Table, Unhashed};
 
-/// The state as it was at one moment, whatever became of it since, to be hashed. It can be sent to another
-/// thread and hashed there; drop it then, for commands copy the pages that it has, too.
+/// An immutable fork of the state that can be hashed on another thread.
+///
+/// Drop it promptly, because commands must copy the pages that it shares.
 pub struct StateToHash {
     contacts: Unhashed<Contact>,
     agents: Unhashed<Agent>,
@@ -31,14 +32,14 @@ pub struct StateToHash {
     tally: Arc<Tally>,
     /// Hash of everything else.
     rest: u128,
-    // For the ids that go into the hashes of contacts and agents.
+    // Resolve the ids that go into the hashes of contacts and agents.
     all_queues: Fork<Queue>,
     all_agents: Fork<Agent>,
     all_sites: Fork<Site>,
 }
 
 impl StateToHash {
-    /// The state hash at that moment.
+    /// Computes the state hash as of the fork.
     pub fn state_hash(&self) -> u128 {
         let Self { all_queues, all_agents, all_sites, .. } = self;
         let names = ContactNames { queues: all_queues, agents: all_agents, sites: all_sites };
@@ -54,12 +55,12 @@ impl StateToHash {
     }
 }
 
-/// Source of the sum of a table's hashes.
+/// How to obtain the sum of a table's hashes.
 #[derive(Clone, Copy)]
 enum Sums {
-    /// It is kept, and what changed lately is hashed.
+    /// Use the cached sum and hash only recent changes.
     Kept,
-    /// Everything is hashed.
+    /// Hash every entity.
     Anew,
 }
 
@@ -73,14 +74,17 @@ impl Sums {
 }
 
 impl Centre {
-    /// The state hash: the same on every replica that applied the same log. Takes milliseconds in a large
-    /// centre; [`Centre::state_to_hash`] does not hold it up for that long.
+    /// Computes the state hash, which is equal on all replicas that applied the same log.
+    ///
+    /// This takes milliseconds in a large centre. Use [`Centre::state_to_hash`] to avoid blocking.
     pub fn state_hash(&self) -> u128 {
         self.state_to_hash().state_hash()
     }
 
-    /// The state as it is now, to be hashed while the centre goes on. Copies a pointer for each entity that
-    /// waits to be hashed, and those to all pages of agents, queues and sites: some tens of microseconds.
+    /// Forks the state for hashing in the background.
+    ///
+    /// Copies one pointer per unhashed entity and per page of agents, queues and sites, which takes
+    /// tens of microseconds.
     pub fn state_to_hash(&self) -> StateToHash {
         let remembered = if mutated!(self, MemoryNotInSnapshot) {
             [0, 0]
@@ -100,7 +104,7 @@ impl Centre {
         }
     }
 
-    /// The state hash computed from nothing.
+    /// Computes the state hash from scratch, ignoring cached hashes.
     pub fn recompute_state_hash(&self) -> u128 {
         let digest = &mut Digest::default();
         let parts = [
@@ -115,7 +119,7 @@ impl Centre {
         parts.into_iter().fold(self.calm_hash(Sums::Anew), u128::wrapping_add)
     }
 
-    /// Of what few commands change.
+    /// Hashes the rarely modified state.
     fn calm_hash(&self, sums: Sums) -> u128 {
         let digest = &mut Digest::default();
         let tables = [
@@ -131,11 +135,11 @@ impl Centre {
         tables.into_iter().fold(self.rest_hash(), u128::wrapping_add)
     }
 
-    /// Of what there is one or few of.
+    /// Hashes the singletons and small collections.
     fn rest_hash(&self) -> u128 {
         let drills = self.drills_hash();
         let rest = self.globals_hash().wrapping_add(drills).wrapping_add(self.duty_hash());
-        // Nothing without any, as above.
+        // Empty collections add zero, so that hashes stay compatible with older states.
         let mut digest = Digest::default();
         let timetables = self.timetables.values().map(|timetable| timetable.hash(&mut digest));
         let rest = timetables.fold(rest, u128::wrapping_add);
@@ -153,7 +157,7 @@ impl Centre {
             .wrapping_add(self.islands_hash())
     }
 
-    /// Nothing without any, as above.
+    /// Returns 0 if there are no islands, for hash compatibility.
     fn islands_hash(&self) -> u128 {
         let mut digest = Digest::default();
         let own = self.island.as_ref().map_or(0, |own| own.hash(&mut digest));
@@ -161,7 +165,7 @@ impl Centre {
         given_back.fold(own, u128::wrapping_add)
     }
 
-    /// Nothing without any, as above.
+    /// Returns 0 if there are no customer attributes, for hash compatibility.
     fn customer_attributes_hash(&self) -> u128 {
         if self.customer_attributes.is_empty() {
             return 0;
@@ -174,13 +178,13 @@ impl Centre {
         out.finish()
     }
 
-    /// Nothing without drills: the state of a cluster that never had one has the hash it always had.
+    /// Returns 0 if there are no drills, for hash compatibility.
     fn drills_hash(&self) -> u128 {
         let mut digest = Digest::default();
         self.drills.iter().fold(0, |sum: u128, drill| sum.wrapping_add(drill.hash(&mut digest)))
     }
 
-    /// Nothing without any of it: the state of a cluster that never had it has the hash it always had.
+    /// Returns 0 if there are no elevations or alarms, for hash compatibility.
     fn duty_hash(&self) -> u128 {
         let mut digest = Digest::default();
         let elevations = self.elevations.values().map(|known| known.hash(&mut digest));
@@ -217,15 +221,15 @@ impl Centre {
         out.list(self.nodes.values(), |out, node| node.digest(&self.sites, out));
         out.u64(self.members_revision.0);
         out.list(self.tokens.values(), |out, token| token.digest(out));
-        // A cluster in its first life keeps the hash it had before there were others.
+        // Omitted in the first epoch, for hash compatibility.
         if let Some(Recovery { epoch, at, known }) = self.recovery {
             out.u64(epoch).u64(at.0);
-            // And one that began anew by older rules has the hash of then.
+            // Omitted for recoveries at older feature levels.
             if known.0 > 0 {
                 out.u64(known.0);
             }
         }
-        // So does one that keeps its records for good.
+        // Omitted for the default of unlimited retention.
         if self.retention != Retention::default() {
             let Retention { contacts, audit, counters } = self.retention;
             for kept in [contacts, audit, counters] {

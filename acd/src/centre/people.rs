@@ -1,4 +1,4 @@
-//! Who comes in, by what, and with which rights.
+//! Read accessors for principals, credentials and access rights.
 
 use alloc::{sync::Arc, vec::Vec};
 
@@ -16,12 +16,12 @@ use crate::time::LogTime;
 use crate::voucher::Voucher;
 
 impl Centre {
-    /// A principal with roles given by hand.
+    /// Looks up a principal with manually assigned roles.
     pub fn principal(&self, id: &PrincipalId) -> Option<&Principal> {
         self.principals.by_key(id.as_str())
     }
 
-    /// Those who have the role admin, by id.
+    /// Iterates over the admins in id order.
     pub fn admins(&self) -> impl Iterator<Item = &PrincipalId> {
         let admins = self.principals.iter().filter(|p| p.roles.contains(Role::Admin));
         let mut admins: Vec<_> = admins.map(|principal| &principal.id).collect();
@@ -29,39 +29,42 @@ impl Centre {
         admins.into_iter()
     }
 
-    /// Those who have roles by hand, in no order that means anything.
+    /// Iterates over the principals with manually assigned roles, in arbitrary order.
     pub fn principals(&self) -> impl Iterator<Item = &Principal> {
         self.principals.iter()
     }
 
-    /// The certificates of a principal; none: none was ever listed or revoked.
+    /// Returns a principal's certificates, or `None` if none was ever listed or revoked.
     pub fn holder(&self, principal: &PrincipalId) -> Option<&Holder> {
         self.holders.by_key(principal.as_str())
     }
 
-    /// Those of whom certificates were listed or revoked, in no order that means anything.
+    /// Iterates over the principals with listed or revoked certificates, in arbitrary order.
     pub fn holders(&self) -> impl Iterator<Item = &Holder> {
         self.holders.iter()
     }
 
-    /// Whether a certificate of somebody who is no node is good, if it can be verified. Nobody knows when it was signed.
+    /// Returns whether a verified client certificate with an unknown signing time is accepted. Not
+    /// for node certificates.
     pub fn admits(&self, principal: &PrincipalId, serial: u128) -> bool {
         self.admits_signed(principal, serial, LogTime(0))
     }
 
-    /// Whether a certificate that was signed at this time is good for somebody who is no node, if it can be verified.
+    /// Returns whether a verified client certificate signed at `signed` is accepted. Not for node
+    /// certificates.
     pub fn admits_signed(&self, principal: &PrincipalId, serial: u128, signed: LogTime) -> bool {
         self.holder(principal).is_none_or(|holder| holder.admits_signed(serial, signed))
             && !self.is_revoked(principal)
     }
 
-    /// Whether a certificate of OpenSSH that is valid from this time on is good for somebody. The state lists none of them.
+    /// Returns whether an OpenSSH certificate valid from `valid_from` is accepted. The state does
+    /// not list such certificates.
     pub fn admits_by_ssh(&self, principal: &PrincipalId, valid_from: LogTime) -> bool {
         self.holder(principal).is_none_or(|holder| !holder.is_past(valid_from))
             && !self.is_revoked(principal)
     }
 
-    /// Whether no certificate of somebody is good.
+    /// Returns whether all of a principal's certificates are revoked.
     pub fn is_revoked(&self, principal: &PrincipalId) -> bool {
         let is_revoked = |holder: &Holder| {
             holder.is_revoked() || holder.is_barred() && self.lasting_roles_of(principal).is_empty()
@@ -69,66 +72,66 @@ impl Centre {
         !self.holders.is_empty() && self.holder(principal).is_some_and(is_revoked)
     }
 
-    /// Elevations of a principal that are not over, in the order in which they were made.
+    /// Iterates over a principal's unexpired elevations in creation order.
     pub fn elevations_of(&self, principal: &PrincipalId) -> impl Iterator<Item = &Elevation> {
         let now = self.clocks.now;
         let all = self.elevations.values();
         all.filter(move |known| known.principal == *principal && known.is_good(now))
     }
 
-    /// Keys by which people come in.
+    /// Returns the SSH keys and API keys.
     pub fn ssh_keys(&self) -> &Arc<SshKeys> {
         &self.ssh_keys
     }
 
-    /// The entry of an SSH key, if its principal may log in with it at a time.
+    /// Looks up an SSH or API key whose principal may log in with it at `now`.
     pub fn admitted_by(&self, key: &PublicKey, now: LogTime) -> Option<&SshKey> {
         let found = self.ssh_keys.find(key).filter(|found| found.is_good(now));
         found.filter(|found| !self.is_revoked(&found.principal))
     }
 
-    /// Sessions of people who signed in, also some that are over, in no order that means anything.
+    /// Iterates over sign-in sessions in arbitrary order. May include expired ones.
     pub fn sign_ins(&self) -> impl Iterator<Item = &SignInSession> {
         self.sign_ins.iter()
     }
 
-    /// The session with this key, also if it is over.
+    /// Looks up a sign-in session, even if it has expired.
     pub fn sign_in_session(&self, key: &PublicKey) -> Option<&SignInSession> {
         self.sign_ins.by_key(key.as_str())
     }
 
-    /// Passwords of people, in no order that means anything.
+    /// Iterates over passwords in arbitrary order.
     pub fn passwords(&self) -> impl Iterator<Item = &Password> {
         self.passwords.iter()
     }
 
-    /// The password by which a person comes in; none: by none.
+    /// Returns a user's password, or `None` if there is none or the user is revoked.
     pub fn password_of(&self, principal: &PrincipalId) -> Option<&Password> {
         let found = self.passwords.by_key(principal.as_str());
         found.filter(|found| !self.is_revoked(&found.principal))
     }
 
-    /// Invitations of people, also some that are used or over, in no order that means anything.
+    /// Iterates over invitations in arbitrary order. May include used and expired ones.
     pub fn invitations(&self) -> impl Iterator<Item = &Invitation> {
         self.invitations.iter()
     }
 
-    /// An invitation that is not over at a time. It may be used.
+    /// Looks up an invitation that is unexpired at `now`. It may already have been used.
     pub fn invitation(&self, key: &PublicKey, now: LogTime) -> Option<&Invitation> {
         self.invitations.by_key(key.as_str()).filter(|found| now < found.expires)
     }
 
-    /// Words of the OpenID provider for people, also some that are over, in no order that means anything.
+    /// Iterates over IdP assertions in arbitrary order. May include expired ones.
     pub fn vouchers(&self) -> impl Iterator<Item = &Voucher> {
         self.vouchers.iter()
     }
 
-    /// The word of the provider for a person, if it is good at a time.
+    /// Returns a user's IdP assertion if it is valid at `now`.
     pub fn voucher(&self, principal: &PrincipalId, now: LogTime) -> Option<&Voucher> {
         self.vouchers.by_key(principal.as_str()).filter(|found| now < found.until)
     }
 
-    /// The principal of a key or a session that is valid at this time, and the end of its validity, if it has one.
+    /// Returns the principal and expiry, if any, of a key or session that is valid at `now`.
     pub fn owner_of(
         &self,
         key: &PublicKey,
@@ -149,7 +152,8 @@ impl Centre {
         (now < until && !self.is_revoked(principal)).then_some((principal, Some(until)))
     }
 
-    /// From when on a session is over, as far as its own time goes. Nobody has to sign in again while a customer is on the line.
+    /// Returns a session's own expiry, which is extended while the agent is busy so that no sign-in
+    /// is needed during a contact.
     pub fn end_of(&self, session: &SignInSession, now: LogTime) -> LogTime {
         let SignInSession { principal, expires, .. } = session;
         let is_busy = || self.agents.by_key(principal.as_str()).is_some_and(Agent::is_busy);

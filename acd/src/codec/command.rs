@@ -1,4 +1,4 @@
-//! Commands, group by group, and who submits them.
+//! Protobuf conversion of commands and submissions.
 
 use alloc::{format, vec::Vec};
 
@@ -27,16 +27,16 @@ use crate::rejection::Rejection;
 use crate::text::Label;
 use crate::time::{LogTime, Millis};
 
-/// The stored form of a command, as it is in messages of the API and in the audit trail.
+/// Converts a command to the stored form used in the API and the audit log.
 pub fn command_to_stored(command: &Command) -> v1::AnyCommand {
     command.to_stored()
 }
 
-/// Checks and takes over the stored form of a command.
+/// Validates and converts the stored form of a command.
 ///
 /// # Errors
 ///
-/// Those of [`decode_submission`](super::decode_submission), which reads the same command from
+/// Fails like [`decode_submission`](super::decode_submission), which reads the same command from
 /// bytes.
 pub fn command_from_stored(stored: v1::AnyCommand) -> Result<Command, Rejection> {
     Stored::from_stored(stored, "AnyCommand")
@@ -48,7 +48,7 @@ stored_messages! {
     Request { id, elevation; issued_at as issued_at_ms }
 }
 
-/// Makes [`Command`] the choice in a message.
+/// Implements the conversion of [`Command`] to a message's `oneof`.
 macro_rules! stored_groups {
     ($module:ident { $($group:ident),+ }) => {
         impl Stored<Option<v1::$module::Command>> for Command {
@@ -76,9 +76,11 @@ macro_rules! stored_groups {
 stored_groups!(submission { Cluster, Contact, Work, Agent, Site, Config, Identity, Drill, Duty });
 stored_groups!(any_command { Cluster, Contact, Work, Agent, Site, Config, Identity, Drill, Duty });
 
-/// Makes a group of commands [`Stored`] as the message of the same name: `Group in module {
-/// Variant { fields; field as other_name } }`, with `=> check` behind a field as in
-/// [`stored_messages`]. The variant that is a type of its own is named behind `wraps`.
+/// Implements [`Stored`] for a command group and the message of the same name.
+///
+/// The syntax is `Group in module { Variant { fields; field as other_name } }`. A field may be
+/// followed by `=> check`, as in [`stored_messages`]. A variant that wraps its own type is named
+/// after `wraps`.
 macro_rules! stored_commands {
     ($group:ident in $module:ident $(wraps $wrapped:ident)? {
         $($variant:ident {
@@ -132,7 +134,7 @@ macro_rules! stored_commands {
     };
 }
 
-// -- By the leader ------------------------------------------------------------------------------
+// -- Leader commands ------------------------------------------------------------------------------
 
 stored_commands! {
     ClusterCommand in cluster_command {
@@ -186,7 +188,7 @@ stored_messages! {
     CheckpointVote { node, hash }
 }
 
-/// A gap is measured, not configured: a cluster that was off for two years has to start.
+/// Accepts a gap of any length, so that a cluster can start even after years of downtime.
 fn any_gap(time_without_leader: LogTime) -> Result<Millis, Rejection> {
     Ok(Millis(time_without_leader.0))
 }
@@ -226,7 +228,7 @@ fn limited_votes(votes: Vec<CheckpointVote>) -> Result<Vec<CheckpointVote>, Reje
     Ok(votes)
 }
 
-// -- By front ends ------------------------------------------------------------------------------
+// -- Ingress commands -----------------------------------------------------------------------------
 
 stored_commands! {
     ContactCommand in contact_command wraps Enqueue {
@@ -274,7 +276,7 @@ fn incoming(channel: Channel) -> Result<Channel, Rejection> {
 }
 
 fn normalised(list: Vec<Requirement>) -> Result<Requirements, Rejection> {
-    // An empty list that is shared needs no memory.
+    // The shared empty list needs no allocation.
     let list = if list.is_empty() { Requirements::default() } else { list.into() };
     normalise_requirements(list)
 }
@@ -288,7 +290,7 @@ fn limited_contacts(contacts: Vec<HeldContact>) -> Result<Vec<HeldContact>, Reje
     Ok(contacts)
 }
 
-// -- By agents ----------------------------------------------------------------------------------
+// -- Agent commands -------------------------------------------------------------------------------
 
 stored_commands! {
     WorkCommand in work_command {
@@ -349,7 +351,7 @@ stored_commands! {
     }
 }
 
-// -- By operators and administrators ------------------------------------------------------------
+// -- Operator and administrator commands ----------------------------------------------------------
 
 stored_commands! {
     SiteCommand in site_command {
@@ -377,7 +379,8 @@ stored_commands! {
     }
 }
 
-/// Makes [`Object`] the choice in [`Put`], each with the type of its latest fields.
+/// Implements the conversion of [`Object`] to the `oneof` in [`Put`], given each object's options
+/// type.
 macro_rules! stored_objects {
     ($($object:ident with $options:ident),+ $(,)?) => {
         impl Stored<put::Object> for Object {
@@ -396,7 +399,7 @@ macro_rules! stored_objects {
             }
         }
 
-        /// Takes away what came after a version of the rules.
+        /// Clears the fields introduced after feature level `rules`.
         fn skip_later(stored: &mut put::Object, rules: u32) {
             match stored {
                 $(put::Object::$object(object) => {
@@ -422,7 +425,7 @@ impl Stored<v1::config_command::Put> for Put {
 
     fn from_stored(stored: v1::config_command::Put, at: &'static str) -> Result<Self, Rejection> {
         let v1::config_command::Put { rules, expected, object } = stored;
-        // Without it, nothing later than the command itself would be set, and nobody would be told.
+        // A lower level would silently ignore all newer fields.
         if rules < Self::SINCE {
             return Err(malformed(format!(
                 "Put.rules is {rules}, must be at least {}",

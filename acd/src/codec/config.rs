@@ -1,6 +1,6 @@
-//! Configuration, as it is in the commands that change it and in snapshots.
+//! Protobuf conversion of configuration, for commands and snapshots.
 //!
-//! Reading parses the parts; what a whole must be is checked by its `normalise`.
+//! Decoding validates individual fields. Each object's `normalise` validates it as a whole.
 
 use alloc::vec::Vec;
 
@@ -38,7 +38,7 @@ stored_messages! {
     }
     WholeQueue { config, callbacks => or_default, recording, card => or_default, options }
     CallbackRules { attempts; pause as pause_ms }
-    // These are kept for longer than any other duration.
+    // Retention periods may exceed the usual limit on durations.
     RecordingRules { share; keep as keep_ms => any_duration }
     CardRules { page, look_up }
     CardPage { url, framed, by_hand }
@@ -115,7 +115,7 @@ macro_rules! stored_small_number {
 }
 stored_small_number!(SkillLevel, Grade, Priority);
 
-/// Its default is that of protobuf, as for all options.
+/// As for all options, the default is the protobuf default.
 impl Stored<i32> for PastFor {
     fn to_stored(&self) -> i32 {
         let stored = match self {
@@ -229,7 +229,7 @@ impl Stored<v1::Capacity> for Capacity {
             (Medium::Email, stored.email),
             (Medium::Message, stored.message),
         ] {
-            // Left out, as an older version leaves out a medium it does not know: none of it.
+            // An omitted medium has no capacity. Older versions omit media that they do not know.
             let of = of.unwrap_or_default();
             capacity.max[medium.index()] = in_range("capacity", of.max, 0, most)?;
             capacity.interruptible_by[medium.index()] =
@@ -239,7 +239,7 @@ impl Stored<v1::Capacity> for Capacity {
     }
 }
 
-// -- Choices ------------------------------------------------------------------------------------
+// -- Oneofs ---------------------------------------------------------------------------------------
 
 impl Stored<v1::SitePolicy> for SitePolicy {
     fn to_stored(&self) -> v1::SitePolicy {

@@ -1,7 +1,7 @@
-//! Events, as watches pass them on, and as nodes keep them for some days.
+//! Protobuf conversion of events, as streamed to watches and stored by nodes for a few days.
 //!
-//! The form of an event has no version of its own. Giving an event its form copies the texts in it, each once; taking
-//! one over copies them again, into the shared texts of the ids.
+//! The event format has no version of its own. Encoding copies each string once, and decoding
+//! copies it again into the ids' shared strings.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -22,7 +22,8 @@ use crate::rejection::Rejection;
 use crate::text::Label;
 use crate::time::{LogTime, Millis};
 
-/// Appends events to an encoded message that repeats them in this field: each in its [stored form](event_to_stored).
+/// Appends `events` in their [stored form](event_to_stored) to an encoded message, as the repeated
+/// field `field`.
 pub fn encode_events(events: &[Event], field: u8, bytes: &mut Vec<u8>) {
     for event in events {
         if quick_events::event(event, field, bytes).is_none() {
@@ -31,11 +32,11 @@ pub fn encode_events(events: &[Event], field: u8, bytes: &mut Vec<u8>) {
     }
 }
 
-/// The stored form of an event. Of a refusal in the audit trail only its code and its words are
-/// kept.
+/// Converts an event to its stored form. A rejection in an audit entry keeps only its code and
+/// message.
 pub fn event_to_stored(event: &Event) -> v1::Event {
     use v1::event as wire;
-    // No `..`, here and below: a new part must have its form.
+    // No `..` here or below, so that a new field cannot be omitted.
     let event = match event {
         Event::Contact { contact, what } => wire::Event::Contact(v1::ContactEvent {
             contact: contact.to_stored(),
@@ -139,13 +140,15 @@ pub fn event_to_stored(event: &Event) -> v1::Event {
     v1::Event { event: Some(event) }
 }
 
-/// Checks and takes over the stored form of an event. A refusal in the audit trail comes back as
-/// [`Rejection::FirstAnswer`], with the code and the words it had.
+/// Validates and converts the stored form of an event.
+///
+/// A rejection in an audit entry is returned as [`Rejection::FirstAnswer`] with its original code
+/// and message.
 ///
 /// # Errors
 ///
-/// [`Rejection::Malformed`] if a part is missing, or one that this program has no word for; what
-/// the constructors of ids, texts and numbers say of theirs.
+/// Returns [`Rejection::Malformed`] if a field is missing or has a value unknown to this binary,
+/// and propagates the validation errors of ids, strings and numbers.
 pub fn event_from_stored(stored: v1::Event) -> Result<Event, Rejection> {
     use v1::event as wire;
     Ok(match stored.event.ok_or_else(|| no_choice("Event.event"))? {
@@ -238,7 +241,7 @@ pub fn event_from_stored(stored: v1::Event) -> Result<Event, Rejection> {
     })
 }
 
-/// An id that an object of this kind can have.
+/// Validates `id` for an object of `kind`.
 fn object_id(kind: ObjectKind, id: String) -> Result<String, Rejection> {
     match kind {
         ObjectKind::Queue => QueueId::new(&id).map(drop),
@@ -255,15 +258,16 @@ fn object_id(kind: ObjectKind, id: String) -> Result<String, Rejection> {
     Ok(id)
 }
 
-/// Makes what happens to somebody the choice in the message of the same name, of which `module`
-/// has the parts:
+/// Implements the conversion of an event enum to the `oneof` in the message of the same name, whose
+/// nested types are in `module`:
 ///
-/// - `nothing { Variant }`: there is no more to say;
-/// - `boxed { Variant }`: the choice is the stored form of what is in the box;
-/// - `value { Variant { field } as Choice(name) }`: the choice is the stored form of one field;
-/// - `message { Variant { fields; field as other_name } }`: the choice is a message of that name.
+/// - `nothing { Variant }`: no payload;
+/// - `boxed { Variant }`: the payload is the stored form of the boxed value;
+/// - `value { Variant { field } as Choice(name) }`: the payload is the stored form of one field;
+/// - `message { Variant { fields; field as other_name } }`: the payload is a message of that name.
 ///
-/// Behind a field comes `=> check` as in [`stored_messages`](super::stored::stored_messages).
+/// A field may be followed by `=> check`, as in
+/// [`stored_messages`](super::stored::stored_messages).
 macro_rules! stored_events {
     ($group:ident in $module:ident {
         nothing { $($nothing:ident),+ $(,)? }

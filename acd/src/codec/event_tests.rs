@@ -30,7 +30,7 @@ variants! {
     Alarm { CalendarEnds, DrainExpiredUnwell, Raised, Cleared }
 }
 
-/// Lists the events of the centre, and the groups of all others.
+/// Lists the top-level event variants and the nested event groups.
 macro_rules! events {
     (
         Event { $($other:ident),+ $(,)? }
@@ -60,7 +60,7 @@ events! {
     Contact.what: ContactEvent, Agent.what: AgentEvent, Alarm.0: Alarm
 }
 
-/// At least one sample of every event, with every optional part present and absent.
+/// Returns at least one sample of every event, with every optional field both present and absent.
 fn events() -> Vec<Event> {
     let of_contact = |what| Event::Contact { contact: contact(), what };
     let of_agent = |what| Event::Agent { agent: agent(), what };
@@ -93,7 +93,7 @@ fn contact_events() -> Vec<ContactEvent> {
             ingress: principal(),
         },
         C::Queued { queue: queue() },
-        // Worked out, so it may lie after the last possible stamp.
+        // Computed, so it may exceed the maximum timestamp.
         C::Scheduled { until: LogTime(u64::MAX) },
         C::StepReached { step: 255 },
         C::PlaceChanged { from: i64::MAX, to: -1, step: 1 },
@@ -186,7 +186,7 @@ fn agent_events() -> Vec<AgentEvent> {
     samples
 }
 
-/// Events of the centre and the cluster, without those of administration.
+/// Returns the centre and cluster events, excluding audit events.
 fn central_events() -> Vec<Event> {
     let mut samples = vec![
         Event::DrainDeadline { site: site(), withdrawn: 1, live: u32::MAX, waiting: 3 },
@@ -249,14 +249,14 @@ fn central_events() -> Vec<Event> {
     samples
 }
 
-// -- There and back -----------------------------------------------------------------------------
+// -- Round trips ----------------------------------------------------------------------------------
 
 fn encode(event: &Event) -> Vec<u8> {
     event_to_stored(event).encode_to_vec()
 }
 
 #[test]
-fn every_event_comes_back_as_it_was() {
+fn every_event_round_trips() {
     for event in events() {
         let stored = v1::Event::decode(&*encode(&event)).unwrap();
         assert_eq!(event_from_stored(stored), Ok(event));
@@ -272,7 +272,7 @@ fn every_event_has_a_sample() {
 }
 
 #[test]
-fn a_refusal_that_is_told_keeps_its_code_and_its_words() {
+fn audited_rejection_keeps_code_and_message() {
     let refused = Rejection::NotInitialised;
     let audit =
         AuditRecord { refused: Some(refused.clone()), ..samples::audit_records().remove(0) };
@@ -285,9 +285,9 @@ fn a_refusal_that_is_told_keeps_its_code_and_its_words() {
     assert_eq!(event_to_stored(&Event::Audit(audit)), stored);
 }
 
-// -- Refusals -----------------------------------------------------------------------------------
+// -- Rejections -----------------------------------------------------------------------------------
 
-/// What is said of an event that is right but for this change of its stored form.
+/// Returns the error message for a valid sample after `change` is applied to its stored form.
 fn refusal(sample: &str, change: impl Fn(&mut event::Event)) -> String {
     let event = events().into_iter().find(|event| variant(event) == sample).unwrap();
     let mut stored = event_to_stored(&event);
@@ -295,7 +295,7 @@ fn refusal(sample: &str, change: impl Fn(&mut event::Event)) -> String {
     event_from_stored(stored).unwrap_err().to_string()
 }
 
-/// A change inside one event of the centre.
+/// Corrupts a top-level event and returns the error message.
 macro_rules! central {
     ($sample:literal, $choice:ident, $event:ident => $change:expr) => {
         refusal($sample, |stored| {
@@ -307,7 +307,7 @@ macro_rules! central {
     };
 }
 
-/// A change inside one event of a contact or an agent.
+/// Corrupts a contact or agent event and returns the error message.
 macro_rules! within {
     ($group:ident, $module:ident, $sample:literal, $choice:ident, $event:ident => $change:expr) => {
         central!($sample, $group, group => {
@@ -389,7 +389,7 @@ fn a_missing_part_is_named() {
 }
 
 #[test]
-fn what_is_no_id_text_word_or_number_of_its_kind_is_refused() {
+fn invalid_ids_strings_enums_and_numbers_are_rejected() {
     let refused = [
         (central!("AgentEvent::Ready", Agent, e => e.agent.clear()), "\"\" is not a agent id"),
         (central!("Config", Config, e => e.id = "a b".into()), "\"a b\" is not a queue id"),
@@ -435,9 +435,9 @@ fn what_is_no_id_text_word_or_number_of_its_kind_is_refused() {
     }
 }
 
-// -- Whatever the bytes -------------------------------------------------------------------------
+// -- Arbitrary bytes ------------------------------------------------------------------------------
 
-/// Refused, or an event that is as good as any: it has a form and comes back.
+/// Asserts that `bytes` are either rejected or decode to an event that round-trips.
 fn refused_or_sound(bytes: &[u8]) {
     let Ok(stored) = v1::Event::decode(bytes) else { return };
     if let Ok(event) = event_from_stored(stored) {
@@ -454,7 +454,7 @@ proptest! {
     }
 
     #[test]
-    fn damaged_events_are_refused_or_sound(
+    fn corrupt_events_are_rejected_or_round_trip(
         sample in any::<prop::sample::Index>(),
         flips in prop::collection::vec((any::<prop::sample::Index>(), any::<u8>()), 0..4),
         cut in any::<prop::sample::Index>(),

@@ -1,21 +1,22 @@
-//! Messages that are written field by field, without values of the generated types on the way: the quick writer
-//! copies each text once, and needs no memory but that of the message.
+//! A low-level protobuf writer for the fast path. It bypasses the generated types, copies each
+//! string once and allocates only the output buffer.
 
 use alloc::vec::Vec;
 
 use super::stored::Stored;
 
-/// A message so far. Its fields are written in the order of their numbers.
+/// A message under construction. Fields are written in field-number order.
 pub(super) struct Message<'a>(pub(super) &'a mut Vec<u8>);
 
 impl Message<'_> {
-    /// A message in a field. Its length comes first and is known last: mostly one byte is enough for it, and otherwise
-    /// the message moves on.
+    /// Writes a nested message. One byte is reserved for the length prefix, and the body is shifted
+    /// if more are needed.
     pub(super) fn message<T>(&mut self, field: u8, write: impl FnOnce(&mut Self) -> T) -> T {
         self.message_of(field, false, write)
     }
 
-    /// The same. A long message mostly has 128 bytes or more, so there is room for two bytes of its length.
+    /// Like `message`. With `is_long`, reserves two length bytes for a message that usually has 128
+    /// bytes or more.
     pub(super) fn message_of<T>(
         &mut self,
         field: u8,
@@ -43,7 +44,7 @@ impl Message<'_> {
         written
     }
 
-    /// Writes the rest of a length, for which there is one byte.
+    /// Writes the remaining varint bytes of a length at `at`, where one byte is reserved.
     fn end_length(&mut self, mut at: usize, mut length: usize) {
         while length >= 0x80 {
             self.0[at] = length as u8 | 0x80;
@@ -60,7 +61,7 @@ impl Message<'_> {
         self.0.extend_from_slice(bytes);
     }
 
-    /// Bytes that are left out when there are none.
+    /// Writes a bytes field unless it is empty.
     pub(super) fn maybe_bytes(&mut self, field: u8, bytes: &[u8]) {
         if !bytes.is_empty() {
             self.bytes(field, bytes);
@@ -77,7 +78,7 @@ impl Message<'_> {
         }
     }
 
-    /// A number that is left out when it is 0.
+    /// Writes a varint field unless it is 0.
     pub(super) fn number(&mut self, field: u8, number: u64) {
         self.maybe_number(field, Some(number).filter(|number| *number != 0));
     }
@@ -89,12 +90,12 @@ impl Message<'_> {
         }
     }
 
-    /// A number that may be negative: small ones of either sign are short. 0 is left out.
+    /// Writes a ZigZag-encoded field unless it is 0.
     pub(super) fn signed(&mut self, field: u8, number: i64) {
         self.number(field, ((number << 1) ^ (number >> 63)) as u64);
     }
 
-    /// A word, by its number, which is never 0.
+    /// Writes an enum field, whose value is never 0.
     pub(super) fn word(&mut self, field: u8, word: &impl Stored<i32>) {
         self.number(field, word.to_stored() as u64);
     }
@@ -103,7 +104,6 @@ impl Message<'_> {
         self.varint(u64::from(field) << 3 | u64::from(wire));
     }
 
-    /// Seven bits a byte, the lowest first.
     fn varint(&mut self, mut number: u64) {
         while number >= 0x80 {
             self.0.push(number as u8 | 0x80);

@@ -1,14 +1,13 @@
-//! The stored form of log entries, on disk and between nodes: versioned messages of
+//! The format of log entries on disk and between nodes: versioned messages of
 //! `quorumcall.stored.v1`.
 //!
-//! An entry is a stamp and a list of submissions. Each submission is encoded by itself, once, by
-//! the node that received it, and decoded once, by each replica that applies it; whoever batches,
-//! sends or stores entries handles opaque bytes.
+//! An entry is a timestamp and a list of submissions. Each submission is encoded once by the node
+//! that received it and decoded once by each replica that applies it. Batching, replication and
+//! storage handle opaque bytes.
 //!
-//! Decoding builds every id, level and text by its constructor, so what comes out is as well
-//! formed as anything made in this program. What the bytes do not yield is refused, with the name
-//! of the field. A refusal reads the same on every replica: none of its words come from a library
-//! whose next version may choose others.
+//! Decoding builds every id, level and string through its constructor, so decoded values satisfy
+//! the usual invariants. Invalid input is rejected with the name of the field. Rejection messages
+//! must be identical on every replica, so they never include text from a library.
 
 pub(crate) mod command;
 mod config;
@@ -59,14 +58,14 @@ pub use self::reply::{reply_from_stored, reply_to_stored};
 pub use self::shown::*;
 use self::version::Readers;
 
-/// The version of the format that this program writes.
+/// The format version that this binary writes.
 ///
-/// It reads this one and the one before, through the tables of readers in this module. There is
-/// no version before 1. Version 2 adds its reader to the tables and keeps that of version 1;
-/// version 3 drops that of version 1.
+/// A binary reads its own version and the previous one, through the reader tables in this module.
+/// Version 1 is the first. Version 2 will add a reader and keep that of version 1; version 3 will
+/// drop that of version 1.
 pub const FORMAT_VERSION: u32 = 1;
 
-/// Readers of entries, one for each version that can be read.
+/// Entry readers, one per supported version.
 const ENTRY_READERS: Readers<StoredEntry> =
     Readers { what: "entry", readers: &[(1, decode_entry_1)] };
 
@@ -75,8 +74,8 @@ const ENTRY_READERS: Readers<StoredEntry> =
 pub struct StoredEntry {
     /// Log time of the entry.
     pub stamp: LogTime,
-    /// Its submissions, in the order in which they are applied; each for [`decode_submission`].
-    /// They share the memory of the entry.
+    /// The submissions in application order, each decodable by [`decode_submission`]. They share
+    /// the entry's buffer.
     pub submissions: Vec<Bytes>,
 }
 
@@ -85,13 +84,15 @@ pub fn encode_submission(submission: &Submission) -> Vec<u8> {
     v1::Submission::encode_to_vec(&submission.to_stored())
 }
 
-/// Decodes and checks one submission.
+/// Decodes and validates one submission.
+///
+/// Configuration is only parsed; the caller must call its `normalise`.
 ///
 /// # Errors
 ///
-/// [`Rejection::Malformed`] if the bytes are not a submission of this version or lack a part;
-/// what the constructors of ids, texts and numbers say of theirs; [`Rejection::LimitReached`] for
-/// lists that are too long. Configuration is parsed only, its `normalise` is the caller's.
+/// Returns [`Rejection::Malformed`] if the bytes are not a submission of this version or lack a
+/// field, and [`Rejection::LimitReached`] if a list is too long. Also propagates the validation
+/// errors of ids, strings and numbers.
 pub fn decode_submission(bytes: &[u8]) -> Result<Submission, Rejection> {
     match quick_read::submission(bytes, None, |_| None) {
         Some(quick) => Ok(quick.into()),
@@ -99,13 +100,13 @@ pub fn decode_submission(bytes: &[u8]) -> Result<Submission, Rejection> {
     }
 }
 
-/// The general reader: knows all fields and commands, in any order.
+/// Decodes with the general reader, which handles all commands and fields in any order.
 pub(crate) fn decode_any_submission(bytes: &[u8]) -> Result<Submission, Rejection> {
     let stored = v1::Submission::decode(Bytes::copy_from_slice(bytes));
     submission_from_stored(stored.map_err(|_| not_a_submission())?)
 }
 
-/// Reads a submission of the log as all nodes of a cluster do that goes by a version of the rules.
+/// Decodes a logged submission as every node does at feature level `rules`, ignoring newer fields.
 pub(crate) fn decode_submission_by(rules: u32, bytes: &[u8]) -> Result<Submission, Rejection> {
     if rules >= limits::CLUSTER_VERSION_MAX {
         return decode_any_submission(bytes);
@@ -117,18 +118,19 @@ fn not_a_submission() -> Rejection {
     malformed("not a Submission message".into())
 }
 
-/// Checks and takes over the stored form of a submission.
+/// Validates and converts the stored form of a submission.
 ///
 /// # Errors
 ///
-/// As [`decode_submission`].
+/// Fails like [`decode_submission`].
 pub fn submission_from_stored(stored: v1::Submission) -> Result<Submission, Rejection> {
     Submission::from_stored(stored, "Submission")
 }
 
-/// Encodes an entry of submissions that are encoded already. At most
-/// [`limits::COMMANDS_PER_ENTRY_MAX`], stamped at most [`limits::STAMP_MAX`]: more will not be
-/// read back.
+/// Encodes an entry from already encoded submissions.
+///
+/// The entry cannot be decoded if it has more than [`limits::COMMANDS_PER_ENTRY_MAX`] submissions
+/// or `stamp` exceeds `limits::STAMP_MAX`.
 pub fn encode_entry(
     stamp: LogTime,
     submissions: impl IntoIterator<Item = impl Into<Bytes>>,
@@ -144,13 +146,13 @@ pub fn encode_entry(
 ///
 /// # Errors
 ///
-/// [`Rejection::Malformed`] if the bytes are not an entry, or one of another version;
-/// [`Rejection::OutOfRange`] for its stamp; [`Rejection::LimitReached`] for the number of its
+/// Returns [`Rejection::Malformed`] if the bytes are not an entry of a supported version,
+/// [`Rejection::OutOfRange`] for an invalid timestamp, and [`Rejection::LimitReached`] for too many
 /// submissions.
 pub fn decode_entry(bytes: Bytes) -> Result<StoredEntry, Rejection> {
-    // First the version alone: the rest of another version's entry may read as nonsense.
+    // Read the version first, since the rest of another version's entry may be misparsed.
     let version = match &bytes[..] {
-        // The first field, which is a number of one byte: hundreds of submissions need not be passed over.
+        // Fast path: a one-byte version in the first field avoids scanning hundreds of submissions.
         [0x08, version, ..] if *version < 0x80 => u32::from(*version),
         _ => v1::EntryVersion::decode(&*bytes).map_err(|_| not_an_entry())?.format_version,
     };

@@ -1,6 +1,9 @@
-//! Writes what every contact leaves behind, without texts and lists on the way: its commonest events, and its record.
-//! The bytes are the same as those of the general writer, which gets everything else and takes two and a half times as
-//! long. That saves a tenth of what three nodes need for a command with 256 in flight.
+//! Fast encoder for the most common contact events and for contact records, without intermediate
+//! strings or lists.
+//!
+//! Its output is identical to that of the general encoder, which handles everything else and takes
+//! 2.5 times as long. This saves a tenth of the per-command cost on three nodes with 256 commands
+//! in flight.
 
 use alloc::vec::Vec;
 
@@ -13,10 +16,11 @@ use crate::event::{ContactEvent, Event, OfferReason};
 use crate::record::ContactRecord;
 use crate::way::{Happened, Moment};
 
-/// Bytes that most records without attributes fit in.
+/// Buffer size in bytes that fits most records without attributes.
 const SHORT: usize = 256;
 
-/// Appends an event to a message, as this field. None: the general writer has to, and nothing was appended.
+/// Appends an event to a message as `field`. Returns `None`, leaving `bytes` unchanged, if the
+/// general encoder is needed.
 pub(super) fn event(event: &Event, field: u8, bytes: &mut Vec<u8>) -> Option<()> {
     let Event::Contact { contact, what } = event else { return None };
     let begins = bytes.len();
@@ -33,14 +37,14 @@ pub(super) fn event(event: &Event, field: u8, bytes: &mut Vec<u8>) -> Option<()>
     written
 }
 
-/// Encodes the record of a contact without passages.
+/// Encodes a contact record that has no history chunks.
 pub(super) fn record(contact: &ContactRecord) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(SHORT + contact.attributes.as_bytes().len());
     whole_record(contact, &mut Message(&mut bytes));
     bytes
 }
 
-/// Appends the same to a message, as this field.
+/// Appends a contact record without history chunks to a message as `field`.
 pub(super) fn append_record(contact: &ContactRecord, field: u8, bytes: &mut Vec<u8>) {
     Message(bytes).message_of(field, true, |record| whole_record(contact, record));
 }
@@ -107,7 +111,7 @@ fn offer_reason(reason: &OfferReason, fields: &mut Message<'_>) {
 }
 
 fn contact_record(record: &ContactRecord, fields: &mut Message<'_>) {
-    // No `..`: a new field must be written.
+    // No `..`, so that a new field cannot be omitted.
     let ContactRecord {
         contact,
         seq,
@@ -139,7 +143,7 @@ fn contact_record(record: &ContactRecord, fields: &mut Message<'_>) {
         origin,
         targets,
         about,
-        // Few contacts have any.
+        // Rare; such records use the general encoder.
         passages: _,
     } = record;
     fields.text(1, contact.as_str());
@@ -206,7 +210,7 @@ fn moment_of_way(moment: &Moment, fields: &mut Message<'_>) {
         Happened::Conferred(consult) => fields.text(8, consult.as_str()),
         Happened::WrappedUp(agent) => fields.text(9, agent.as_str()),
         Happened::Plain(plain) => fields.word(10, plain),
-        // Of a choice, 0 is written, too.
+        // A `oneof` field is written even if it is 0.
         Happened::BecameCallback(cause) => {
             let cause: i32 = cause.map_or(0, |cause| cause.to_stored());
             fields.maybe_number(11, Some(cause as u64));

@@ -1,4 +1,4 @@
-//! The quick writer of events and records beside the general one.
+//! Compares the fast encoder of events and records with the general one.
 
 use alloc::{boxed::Box, format, vec, vec::Vec};
 
@@ -20,12 +20,12 @@ use crate::time::{AttendedTime, LogTime, Millis};
 use crate::way::{Happened, Moment};
 
 impl Chance {
-    /// A short or a long one.
+    /// Returns an id of random length.
     fn name<T>(&mut self, parse: impl Fn(&str) -> Result<T, Rejection>) -> T {
         parse(&format!("id-{}", "x".repeat(self.below(60) as usize))).unwrap()
     }
 
-    /// One of the first words of a kind.
+    /// Returns one of the first `count` values of an enum.
     fn word<T: Stored<i32>>(&mut self, count: u64) -> T {
         T::from_stored(1 + self.below(count) as i32, "").unwrap()
     }
@@ -98,7 +98,7 @@ impl Chance {
         }
     }
 
-    /// One that the quick writer knows.
+    /// Returns an event that the fast encoder supports.
     fn event(&mut self) -> ContactEvent {
         let (token, agent) = (OfferToken(self.number()), self.name(AgentId::new));
         match self.below(7) {
@@ -135,15 +135,15 @@ impl Chance {
     }
 }
 
-/// What the general writer has of an entry that is nothing but its events.
+/// Encodes an entry that has only `events`, using the general encoder.
 fn entry_of(events: &[Event]) -> Vec<u8> {
     let events = events.iter().map(event_to_stored).collect();
     v1::KeptEntry { events, ..v1::KeptEntry::default() }.encode_to_vec()
 }
 
-/// What is on disks must be the same, whichever of them wrote it.
+/// The bytes on disk must not depend on the encoder.
 #[test]
-fn quick_and_general_write_the_same_events_and_records() {
+fn fast_and_general_encoders_produce_same_bytes() {
     let mut chance = Chance(1);
     let mut records = 0;
     for _ in 0..10_000 {
@@ -168,7 +168,7 @@ fn quick_and_general_write_the_same_events_and_records() {
 }
 
 #[test]
-fn what_the_quick_writer_does_not_know_stands_between_the_others() {
+fn unsupported_events_keep_their_order() {
     let mut chance = Chance(2);
     let mut events: Vec<Event> = Vec::new();
     for _ in 0..10 {

@@ -1,9 +1,11 @@
-//! Reads the commands that make up most of a log in one pass, without texts and lists on the way. That takes a third of
-//! the general reader's time, and saves an eighth of what three nodes need for a command with 256 in flight.
+//! Fast single-pass decoder for the most common commands, without intermediate strings or lists.
 //!
-//! It knows what [`super::encode_submission`] writes: fields in the order of their numbers, each once. The
-//! general reader gets everything else: fields and commands that are not named here, and whatever fails a
-//! check. So only that one says what is refused, and with which words.
+//! It takes a third of the general decoder's time, and saves an eighth of the per-command cost on
+//! three nodes with 256 commands in flight.
+//!
+//! It accepts only what [`super::encode_submission`] writes: each field once, in field-number
+//! order. Other fields and commands, and anything that fails validation, fall back to the general
+//! decoder, which is therefore the only source of rejections.
 
 use super::stored::{Stored, incoming};
 use crate::channel::Channel;
@@ -15,8 +17,8 @@ use crate::ids::{
 use crate::rejection::Rejection;
 use crate::text::{Attributes, Label};
 
-/// A submission of one of the commonest commands: without request and reason, and half as large as
-/// a [`Submission`], which has room for any command.
+/// A submission of one of the most common commands. It has no request or reason, and is half the
+/// size of a [`Submission`].
 pub(crate) struct Quick {
     pub(crate) principal: PrincipalId,
     pub(crate) session: Option<SessionEpoch>,
@@ -38,8 +40,10 @@ impl From<Quick> for Submission {
     }
 }
 
-/// Reads a submission; none: the general reader has to. `known`: the principal of the one before, who often asks
-/// again. `live`: the id with these bytes, if a live contact has it: it need not be checked and copied again.
+/// Decodes a submission, or returns `None` if the general decoder is needed.
+///
+/// `known` is the previous submission's principal, which often repeats. `live` returns the id of
+/// the live contact with the given bytes, which avoids validating and copying it again.
 pub(crate) fn submission(
     bytes: &[u8],
     known: Option<&PrincipalId>,
@@ -55,7 +59,7 @@ pub(crate) fn submission(
     let session = message.number(10)?.map(SessionEpoch);
     let (number, mut fields) = command.any()?;
     let contact = fields.bytes(1)??;
-    // One that arrives is new.
+    // An enqueued contact is new, so skip the lookup.
     let live = if (group, number) == (5, 1) { None } else { live(contact) };
     let contact = match live {
         Some(live) => live,
@@ -98,7 +102,7 @@ fn enqueue(contact: ContactId, fields: &mut Message<'_>) -> Option<Enqueue> {
 }
 
 fn requirements(of: &mut Message<'_>) -> Option<Requirements> {
-    // Without any no memory is needed, and with one no list to collect them in.
+    // Zero requirements need no allocation, and one needs no temporary `Vec`.
     let Some(first) = requirement(of)? else { return Some(Requirements::default()) };
     let Some(second) = requirement(of)? else { return Some(Requirements::from([first])) };
     let mut list = alloc::vec![first, second];
@@ -133,14 +137,14 @@ fn work(number: u8, contact: ContactId, fields: &mut Message<'_>) -> Option<Work
     })
 }
 
-/// What is left of an encoded message.
+/// The unread remainder of an encoded message.
 ///
-/// The readers of a field say `None` when the general reader has to go on, and `Some(None)` when the next
-/// field is another one. Fields have numbers below 16, so a key is one byte.
+/// Field readers return `None` to fall back to the general decoder, and `Some(None)` if the next
+/// field is a different one. Field numbers are below 16, so every key is one byte.
 struct Message<'a>(&'a [u8]);
 
 impl<'a> Message<'a> {
-    /// Takes the key of a field off the front, if it is there.
+    /// Consumes the key of `field` if it comes next, and returns whether it did.
     fn skip(&mut self, field: u8, wire: u8) -> bool {
         let Some((key, rest)) = self.0.split_first() else { return false };
         let is_next = *key == field << 3 | wire;
@@ -150,10 +154,11 @@ impl<'a> Message<'a> {
         is_next
     }
 
-    /// Takes a number off the front: seven bits a byte, the lowest first. None has more than 63.
-    /// By hand: `prost` makes an error on the heap of what the general reader gets here.
+    /// Consumes a varint of at most 63 bits.
+    ///
+    /// Hand-written because `prost` allocates an error for input that only needs the fallback here.
     fn varint(&mut self) -> Option<u64> {
-        // Most are lengths of short texts, and have one byte.
+        // Most varints are one-byte lengths of short strings.
         let (first, rest) = self.0.split_first()?;
         if *first < 0x80 {
             self.0 = rest;
@@ -170,7 +175,7 @@ impl<'a> Message<'a> {
         None
     }
 
-    /// Takes a length and as many bytes off the front.
+    /// Consumes a length-delimited value.
     fn delimited(&mut self) -> Option<&'a [u8]> {
         let length = usize::try_from(self.varint()?).ok()?;
         let (bytes, rest) = self.0.split_at_checked(length)?;
@@ -209,7 +214,7 @@ impl<'a> Message<'a> {
         parse(core::str::from_utf8(bytes).ok()?).ok().map(Some)
     }
 
-    /// The next field whatever its number, if it is a message.
+    /// Consumes the next field, whatever its number, if it is length-delimited.
     fn any(&mut self) -> Option<(u8, Message<'a>)> {
         let (key, rest) = self.0.split_first()?;
         self.0 = rest;
@@ -217,7 +222,6 @@ impl<'a> Message<'a> {
         Some((key >> 3, Message(self.delimited().filter(|_| is_message)?)))
     }
 
-    /// Whether nothing is left.
     fn is_over(&self) -> bool {
         self.0.is_empty()
     }

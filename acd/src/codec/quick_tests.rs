@@ -1,4 +1,4 @@
-//! The quick reader beside the general one.
+//! Compares the fast decoder with the general one.
 
 use alloc::{format, string::String, vec, vec::Vec};
 
@@ -10,7 +10,7 @@ use crate::command::{Command, Submission};
 use crate::ids::ContactId;
 use crate::roles;
 
-/// Numbers by chance, the same on every run (splitmix64).
+/// A deterministic random number generator (splitmix64).
 pub(super) struct Chance(pub(super) u64);
 
 impl Chance {
@@ -26,7 +26,7 @@ impl Chance {
         (self.below(3) == 0).then(|| make(self))
     }
 
-    /// As a rule an id.
+    /// Returns a string that is usually a valid id.
     fn text(&mut self) -> String {
         match self.below(60) {
             0 => String::new(),
@@ -37,7 +37,7 @@ impl Chance {
         }
     }
 
-    /// As a rule small, sometimes as large as any.
+    /// Returns a number that is usually small but can have any magnitude.
     pub(super) fn number(&mut self) -> u64 {
         let bits = self.below(64);
         self.below(u64::MAX) >> bits
@@ -123,9 +123,9 @@ fn by_contact(command: contact_command::Command) -> submission::Command {
     submission::Command::Contact(v1::ContactCommand { command: Some(command) })
 }
 
-/// Nodes with and without the quick reader apply the same log: they must read the same.
+/// Nodes with and without the fast decoder apply the same log, so the decoders must agree.
 #[test]
-fn quick_and_general_agree_on_every_submission() {
+fn fast_and_general_decoders_agree() {
     let mut chance = Chance(1);
     let mut read = 0;
     for _ in 0..100_000 {
@@ -146,7 +146,7 @@ fn quick_and_general_agree_on_every_submission() {
 }
 
 #[test]
-fn the_commonest_commands_are_read_quickly() {
+fn common_commands_use_fast_decoder() {
     let mut names: Vec<_> = Vec::new();
     for mut submission in samples::submissions() {
         submission.request = None;
@@ -154,7 +154,7 @@ fn the_commonest_commands_are_read_quickly() {
         let bytes = encode_submission(&submission);
         if let Some(read) = quick_read::submission(&bytes, None, |_| None).map(Submission::from) {
             assert_eq!(read, submission);
-            // `Centre::execute_encoded` takes this for granted.
+            // `Centre::execute_encoded` relies on this.
             let command = &submission.command;
             let is_work = matches!(command, Command::Work(_));
             let needed = if is_work { roles::FOR_WORK } else { roles::FOR_CUSTOMERS };

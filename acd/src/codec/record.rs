@@ -1,4 +1,4 @@
-//! Records, as they are kept when the state has forgotten what they tell of.
+//! Encoding of records, which outlive the state that they describe.
 
 use alloc::string::ToString;
 use alloc::vec::Vec;
@@ -22,11 +22,11 @@ use crate::text::{Label, Notes};
 use crate::time::{LogTime, Millis};
 use crate::trail::{AuditLink, AuditTrail, ShortenedTrail};
 
-/// Readers of records, one for each version that can be read.
+/// Record readers, one per supported version.
 pub(super) const RECORD_READERS: Readers<Record> =
     Readers { what: "record", readers: &[(1, decode_record_1)] };
 
-/// Encodes a record. Of a refusal only its code and its words are kept.
+/// Encodes a record. A rejection keeps only its code and message.
 pub fn encode_record(record: &Record) -> Vec<u8> {
     match record {
         Record::Contact(contact) if contact.passages.is_none() => quick_events::record(contact),
@@ -34,7 +34,7 @@ pub fn encode_record(record: &Record) -> Vec<u8> {
     }
 }
 
-/// Appends a record to an encoded message that has it in this field, as [`encode_record`] would.
+/// Appends a record to an encoded message as `field`, with the same bytes as [`encode_record`].
 pub fn append_record(record: &Record, field: u8, bytes: &mut Vec<u8>) {
     match record {
         Record::Contact(contact) if contact.passages.is_none() => {
@@ -44,7 +44,7 @@ pub fn append_record(record: &Record, field: u8, bytes: &mut Vec<u8>) {
     }
 }
 
-/// The general writer: knows all records.
+/// Encodes any record with the general encoder.
 pub(super) fn encode_any_record(record: &Record) -> Vec<u8> {
     use v1::record as wire;
     let record = match record {
@@ -57,32 +57,33 @@ pub(super) fn encode_any_record(record: &Record) -> Vec<u8> {
     v1::Record { format_version: FORMAT_VERSION, record: Some(record) }.encode_to_vec()
 }
 
-/// Decodes and checks a record. A refusal comes back as [`Rejection::FirstAnswer`], with the code
-/// and the words it had.
+/// Decodes and validates a record.
+///
+/// A rejection is returned as [`Rejection::FirstAnswer`] with its original code and message.
 ///
 /// # Errors
 ///
-/// [`Rejection::Malformed`] if the bytes are not a record of a version that this program reads, or
-/// lack a part; what the constructors of ids, texts and numbers say of theirs.
+/// Returns [`Rejection::Malformed`] if the bytes are not a record of a supported version or lack a
+/// field, and propagates the validation errors of ids, strings and numbers.
 pub fn decode_record(bytes: Bytes) -> Result<Record, Rejection> {
     let version = v1::RecordVersion::decode(&*bytes).map_err(|_| not_a_record())?.format_version;
     RECORD_READERS.read(version, bytes)
 }
 
-/// Checks and takes over the stored form of an act of administration.
+/// Validates and converts the stored form of an audit entry.
 ///
 /// # Errors
 ///
-/// As [`decode_record`].
+/// Fails like [`decode_record`].
 pub fn audit_record_from_stored(stored: v1::AuditRecord) -> Result<AuditRecord, Rejection> {
     Stored::from_stored(stored, "AuditRecord")
 }
 
-/// Checks and takes over the stored form of the place of an act in the audit trail.
+/// Validates and converts the stored form of an audit entry's link in the hash chain.
 ///
 /// # Errors
 ///
-/// As [`decode_record`].
+/// Fails like [`decode_record`].
 pub fn audit_link_from_stored(stored: v1::AuditLink) -> Result<AuditLink, Rejection> {
     Stored::from_stored(stored, "AuditLink")
 }
@@ -250,7 +251,7 @@ stored_words! {
     Subject { Queue, Agent, Site }
 }
 
-// What the state machine worked out has no bounds of its own.
+// Values computed by the state machine are unbounded.
 
 pub(super) fn any_time(ms: u64) -> Result<LogTime, Rejection> {
     Ok(LogTime(ms))

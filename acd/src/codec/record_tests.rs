@@ -16,7 +16,7 @@ use crate::report::{AgentTime, Subject, Sums, Tally, TallyKey};
 use crate::time::{LogTime, Millis};
 
 #[test]
-fn a_record_of_a_contact_comes_back_as_it_was() {
+fn contact_record_round_trips() {
     for record in samples::contact_records() {
         let record = Record::Contact(Box::new(record));
         assert_eq!(decode_record(encode_record(&record).into()), Ok(record));
@@ -24,7 +24,7 @@ fn a_record_of_a_contact_comes_back_as_it_was() {
 }
 
 #[test]
-fn a_contact_that_ended_in_any_way_has_a_record() {
+fn every_outcome_has_record() {
     const OUTCOMES: [Outcome; 17] = [
         Outcome::Handled,
         Outcome::Abandoned,
@@ -53,7 +53,7 @@ fn a_contact_that_ended_in_any_way_has_a_record() {
 }
 
 #[test]
-fn what_became_known_of_a_contact_comes_back_as_it_was() {
+fn amendments_round_trip() {
     let disposition = Amended::Disposition { disposition: samples::label(), resolved: Some(true) };
     let amended = [
         Amended::Csat(0),
@@ -74,7 +74,7 @@ fn what_became_known_of_a_contact_comes_back_as_it_was() {
 }
 
 #[test]
-fn the_states_of_an_agent_come_back_as_they_were() {
+fn agent_records_round_trip() {
     for record in samples::agent_records() {
         let record = Record::Agent(Box::new(record));
         assert_eq!(decode_record(encode_record(&record).into()), Ok(record));
@@ -82,7 +82,7 @@ fn the_states_of_an_agent_come_back_as_they_were() {
 }
 
 #[test]
-fn what_contacts_add_up_to_comes_back_as_it_was() {
+fn interval_statistics_round_trip() {
     let mut tally = Tally::since(LogTime(900_000));
     let target = ServiceTarget { percent: 80, within: Millis(1), short_abandon: Millis(1) };
     samples::contact_records().iter().for_each(|record| tally.add_contact(record, |_| target));
@@ -99,7 +99,7 @@ fn what_contacts_add_up_to_comes_back_as_it_was() {
 }
 
 #[test]
-fn every_command_comes_back_from_the_audit_trail_with_its_inverse() {
+fn every_audited_command_round_trips_with_its_inverse() {
     let records = samples::audit_records();
     let seen: Vec<_> = records.iter().map(|record| variant(&record.command)).collect();
     assert!(variants().iter().all(|variant| seen.contains(variant)));
@@ -110,7 +110,7 @@ fn every_command_comes_back_from_the_audit_trail_with_its_inverse() {
 }
 
 #[test]
-fn a_refusal_in_the_audit_trail_keeps_its_code_and_its_words() {
+fn rejection_in_audit_record_keeps_code_and_message() {
     let refused = Rejection::NotInitialised;
     let audit =
         AuditRecord { refused: Some(refused.clone()), ..samples::audit_records().remove(0) };
@@ -123,10 +123,10 @@ fn a_refusal_in_the_audit_trail_keeps_its_code_and_its_words() {
     assert_eq!(encode_record(&Record::Audit(audit)), bytes);
 }
 
-/// Such bytes are on people's disks. If this test fails, the change needs a
-/// new format version, not a new constant.
+/// These bytes exist on users' disks. If this test fails, add a format version instead of updating
+/// the constant.
 #[test]
-fn the_bytes_of_a_record_do_not_change() {
+fn record_encoding_is_stable() {
     let record = Record::Contact(Box::new(samples::contact_records().remove(1)));
     let bytes = encode_record(&record);
     let hex: String = bytes.iter().map(|byte| alloc::format!("{byte:02x}")).collect();
@@ -152,7 +152,7 @@ const ABANDONED: &str = concat!(
 );
 
 #[test]
-fn a_record_that_lacks_a_part_is_refused_by_the_name_of_the_part() {
+fn missing_record_field_is_rejected_by_name() {
     let audit = |change: fn(&mut v1::AuditRecord)| {
         let mut stored: v1::AuditRecord = samples::audit_records().remove(0).to_stored();
         change(&mut stored);
@@ -177,7 +177,7 @@ fn a_record_that_lacks_a_part_is_refused_by_the_name_of_the_part() {
 }
 
 #[test]
-fn a_record_of_a_newer_version_is_refused_by_its_version() {
+fn record_of_newer_version_is_rejected() {
     // A version in which field 2 is a number.
     let newer = Bytes::from_static(&[0x08, 0x02, 0x10, 0x01]);
     assert_eq!(
@@ -186,10 +186,10 @@ fn a_record_of_a_newer_version_is_refused_by_its_version() {
     );
 }
 
-// -- The version before -------------------------------------------------------------------------
+// -- Previous format version ----------------------------------------------------------------------
 
-/// A program one version on: it reads what this one writes, and its own format, in which the
-/// stamp is in seconds.
+/// The readers of a hypothetical next release, which reads this format and its own, with timestamps
+/// in seconds.
 const NEXT_ENTRY_READERS: Readers<StoredEntry> =
     Readers { what: "entry", readers: &[(1, decode_entry_1), (2, decode_entry_2)] };
 
@@ -200,7 +200,7 @@ fn decode_entry_2(bytes: Bytes) -> Result<StoredEntry, Rejection> {
 }
 
 #[test]
-fn an_entry_of_the_version_before_is_still_read() {
+fn entry_of_previous_version_is_readable() {
     let read = |bytes: &Bytes| {
         let version = v1::EntryVersion::decode(&**bytes).unwrap().format_version;
         NEXT_ENTRY_READERS.read(version, bytes.clone())
@@ -220,7 +220,7 @@ fn an_entry_of_the_version_before_is_still_read() {
 }
 
 #[test]
-fn a_program_reads_its_own_version_and_at_most_the_one_before() {
+fn readers_cover_current_and_previous_version_only() {
     fn versions<T>(readers: &Readers<T>) -> Vec<u32> {
         readers.readers.iter().map(|(version, _)| *version).collect()
     }
@@ -234,7 +234,7 @@ proptest! {
     #![proptest_config(ProptestConfig { failure_persistence: None, ..Default::default() })]
 
     #[test]
-    fn damaged_records_are_refused_or_sound(
+    fn corrupt_records_are_rejected_or_round_trip(
         sample in any::<prop::sample::Index>(),
         flips in prop::collection::vec((any::<prop::sample::Index>(), any::<u8>()), 0..4),
         cut in any::<prop::sample::Index>(),

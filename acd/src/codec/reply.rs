@@ -1,4 +1,4 @@
-//! Answers, as nodes and clients pass them on.
+//! Protobuf conversion of replies, as exchanged by nodes and clients.
 
 use bytes::Bytes;
 use proto::stored::v1;
@@ -11,7 +11,7 @@ use crate::rejection::Rejection;
 use crate::reply::{Reply, Verdict, WorkItem, WorkState};
 use crate::time::{AttendedTime, LogTime};
 
-/// The stored form of a reply.
+/// Converts a reply to its stored form.
 pub fn reply_to_stored(reply: &Reply) -> v1::Reply {
     let reply = match reply {
         Reply::Done => wire::Reply::Done(wire::Done {}),
@@ -56,11 +56,12 @@ pub fn reply_to_stored(reply: &Reply) -> v1::Reply {
     v1::Reply { reply: Some(reply) }
 }
 
-/// Checks and takes over the stored form of a reply.
+/// Validates and converts the stored form of a reply.
 ///
 /// # Errors
 ///
-/// [`Rejection::Malformed`] if a part is missing; what the constructors of ids say of theirs.
+/// Returns [`Rejection::Malformed`] if a field is missing, and propagates the validation errors of
+/// ids.
 pub fn reply_from_stored(stored: v1::Reply) -> Result<Reply, Rejection> {
     Ok(match stored.reply.ok_or_else(|| no_choice("Reply.reply"))? {
         wire::Reply::Done(wire::Done {}) => Reply::Done,
@@ -163,7 +164,7 @@ mod tests {
     use crate::ids::PrincipalId;
 
     #[test]
-    fn what_is_encoded_is_decoded() {
+    fn replies_round_trip() {
         let contact = ContactId::new("c-1").unwrap();
         let states = [
             WorkState::Offered(AttendedTime(5)),
@@ -207,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn what_lacks_a_part_is_refused() {
+    fn incomplete_replies_are_rejected() {
         let verdict = wire::Verdict { verdict: None };
         let short = Bytes::from_static(b"x");
         for reply in [

@@ -1,4 +1,4 @@
-//! Parts of the state in their stored form, for those who show them.
+//! Conversions between parts of the state and their stored form, for APIs and user interfaces.
 
 use alloc::vec::Vec;
 
@@ -46,119 +46,119 @@ macro_rules! shown {
     )+};
 }
 shown! {
-    /// The stored form of a queue's configuration.
+    /// Converts a queue's configuration to its stored form.
     queue_config_to_stored(QueueConfig) -> v1::QueueConfig;
-    /// The stored form of what becomes of a contact that cannot wait in a queue.
+    /// Converts an overflow rule to its stored form.
     overflow_to_stored(Overflow) -> v1::Overflow;
-    /// The stored form of a roster entry.
+    /// Converts a roster entry to its stored form.
     agent_config_to_stored(AgentConfig) -> v1::AgentConfig;
-    /// The stored form of the latest fields of a queue; none: they are as by default.
+    /// Converts a queue's options to their stored form, or `None` if all are default.
     queue_options_to_stored(QueueOptions) -> Option<v1::QueueOptions>;
-    /// The stored form of the latest fields of a roster entry; none: they are as by default.
+    /// Converts an agent's options to their stored form, or `None` if all are default.
     agent_options_to_stored(AgentOptions) -> Option<v1::AgentOptions>;
-    /// The stored form of the command that puts an object.
+    /// Converts a `Put` command to its stored form.
     put_to_stored(Put) -> v1::config_command::Put;
-    /// The stored form of a site's configuration.
+    /// Converts a site's configuration to its stored form.
     site_config_to_stored(SiteConfig) -> v1::SiteConfig;
-    /// The stored form of opening hours.
+    /// Converts a calendar to its stored form.
     calendar_to_stored(Calendar) -> v1::Calendar;
-    /// The stored form of the settings of the centre.
+    /// Converts the centre's settings to their stored form.
     settings_to_stored(Settings) -> v1::Settings;
-    /// The stored form of an act in the audit trail.
+    /// Converts an audit entry to its stored form.
     audit_record_to_stored(AuditRecord) -> v1::AuditRecord;
-    /// The stored form of what the state has of the audit trail.
+    /// Converts the audit log's replicated state to its stored form.
     audit_trail_to_stored(AuditTrail) -> v1::AuditTrail;
-    /// The stored form of a timetable.
+    /// Converts a timetable to its stored form.
     timetable_to_stored(Timetable) -> v1::Timetable;
-    /// The stored form of an entry of a list that agents choose from.
+    /// Converts a reason or disposition code to its stored form.
     choice_to_stored(ChoiceEntry) -> v1::ChoiceEntry;
-    /// The stored form of a webhook, with its secret.
+    /// Converts a webhook to its stored form, including its secret.
     webhook_to_stored(Webhook) -> v1::Webhook;
-    /// The stored form of how customers are called back.
+    /// Converts callback rules to their stored form.
     callback_rules_to_stored(CallbackRules) -> v1::CallbackRules;
-    /// The stored form of which conversations are recorded.
+    /// Converts recording rules to their stored form.
     recording_rules_to_stored(RecordingRules) -> v1::RecordingRules;
-    /// The stored form of what a CRM adds to the customers of a queue.
+    /// Converts screen pop rules to their stored form.
     card_rules_to_stored(CardRules) -> v1::CardRules;
-    /// The stored form of how long records are kept.
+    /// Converts retention periods to their stored form.
     retention_to_stored(Retention) -> v1::Retention;
-    /// The stored form of an OpenID provider.
+    /// Converts an OpenID provider to its stored form.
     provider_to_stored(Provider) -> v1::Provider;
-    /// The stored form of an SSH key.
+    /// Converts an SSH or API key to its stored form.
     ssh_key_to_stored(SshKey) -> v1::SshKey;
-    /// The stored form of a customer who was erased.
+    /// Converts a customer erasure to its stored form.
     erasure_to_stored(Erasure) -> v1::Erasure;
-    /// The stored form of a limit.
+    /// Converts a scope to its stored form.
     scope_to_stored(Scope) -> v1::Scope;
-    /// The stored form of how telephone numbers are dialled.
+    /// Converts a numbering plan to its stored form.
     number_plan_to_stored(NumberPlan) -> v1::NumberPlan;
-    /// The stored form of a phone.
+    /// Converts a phone to its stored form.
     phone_to_stored(Phone) -> v1::Phone;
-    /// The stored form of roles.
+    /// Converts a set of roles to its stored form.
     roles_to_stored(Roles) -> Vec<i32>;
-    /// The stored form of a site's state.
+    /// Converts a site's state to its stored form.
     site_state_to_stored(SiteState) -> v1::SiteState;
-    /// The stored form of what a node is meant to be.
+    /// Converts a node role to its stored form.
     node_role_to_stored(NodeRole) -> i32;
-    /// The stored form of a token to join by.
+    /// Converts a join token to its stored form.
     token_to_stored(JoinToken) -> v1::JoinToken;
-    /// The stored form of a certificate that is good.
+    /// Converts a listed certificate to its stored form.
     certificate_to_stored(Certificate) -> v1::Certificate;
-    /// The stored form of a drill.
+    /// Converts a drill to its stored form.
     drill_to_stored(Drill) -> v1::Drill;
-    /// The stored form of an island.
+    /// Converts an island to its stored form.
     island_to_stored(Island) -> v1::Island;
-    /// The stored form of what an island has handed back.
+    /// Converts an island's merge status to its stored form.
     given_back_to_stored(GivenBack) -> v1::GivenBack;
-    /// The stored form of something that is wrong.
+    /// Converts an alarm to its stored form.
     alarm_to_stored(Alarm) -> v1::Alarm;
-    /// The stored form of an elevation.
+    /// Converts an elevation to its stored form.
     elevation_to_stored(Elevation) -> v1::Elevation;
-    /// The stored form of a drain.
+    /// Converts a drain to its stored form.
     drain_to_stored(Drain) -> v1::Drain;
-    /// The stored form of a presence.
+    /// Converts an agent's presence to its stored form.
     presence_to_stored(Presence) -> v1::Presence;
-    /// The stored form of a reason not to be ready.
+    /// Converts a not-ready reason to its stored form.
     not_ready_reason_to_stored(NotReadyReason) -> v1::NotReadyReason;
-    /// The stored form of a temporary move.
+    /// Converts a temporary move to its stored form.
     temporary_move_to_stored(TemporaryMove) -> v1::TemporaryMove;
-    /// The stored form of media.
+    /// Converts a set of media to its stored form.
     media_to_stored(Media) -> Vec<i32>;
-    /// The stored form of a channel.
+    /// Converts a channel to its stored form.
     channel_to_stored(Channel) -> i32;
-    /// The stored form of an outcome.
+    /// Converts an outcome to its stored form.
     outcome_to_stored(Outcome) -> i32;
-    /// The stored form of an offer that came to nothing.
+    /// Converts a past offer to its stored form.
     past_offer_to_stored(PastOffer) -> v1::PastOffer;
-    /// The stored form of what is remembered of a closed contact.
+    /// Converts the summary of a closed contact to its stored form.
     closed_contact_to_stored(ClosedContact) -> v1::ClosedContact;
-    /// The stored form of the record of a contact.
+    /// Converts a contact record to its stored form.
     contact_record_to_stored(ContactRecord) -> v1::ContactRecord;
-    /// The stored form of one thing on the way of a contact.
+    /// Converts a history event to its stored form.
     moment_to_stored(Moment) -> v1::Moment;
-    /// The stored form of what became known of a contact beside its record.
+    /// Converts an amendment of a contact record to its stored form.
     amendment_to_stored(Amendment) -> v1::Amendment;
-    /// The stored form of the record of a state of an agent.
+    /// Converts an agent state record to its stored form.
     agent_record_to_stored(AgentRecord) -> v1::AgentRecord;
-    /// The stored form of one set of counters of a queue or a site.
+    /// Converts one period's queue or site counters to their stored form.
     queue_counters_to_stored(QueueCounters) -> v1::QueueCounters;
-    /// The stored form of counters of a queue or a site.
+    /// Converts a block of queue or site counters to its stored form.
     queue_metrics_to_stored(Block<QueueCounters>) -> v1::QueueMetrics;
-    /// The stored form of one set of counters of calls that agents made.
+    /// Converts one period's outbound call counters to their stored form.
     outgoing_counters_to_stored(OutgoingCounters) -> v1::OutgoingCounters;
-    /// The stored form of counters of calls that agents made.
+    /// Converts a block of outbound call counters to its stored form.
     outgoing_metrics_to_stored(Block<OutgoingCounters>) -> v1::OutgoingMetrics;
-    /// The stored form of counters of an agent.
+    /// Converts a block of agent counters to its stored form.
     agent_metrics_to_stored(Block<AgentCounters>) -> v1::AgentMetrics;
 }
 
-/// The stored form of a session at a site.
+/// Converts an agent's session at `site` to its stored form.
 pub fn session_to_stored(session: &Session, site: &SiteId) -> v1::Session {
     let Session { epoch, node, site: _ } = session;
     v1::Session { epoch: epoch.0, node: node.0, site: site.to_stored() }
 }
 
-/// The stored form of the offer by which a contact is with an agent.
+/// Converts a contact's engagement with an agent to its stored form.
 pub fn engagement_to_stored(with: &With) -> v1::Engagement {
     let With { agent, site, token, offered, reason } = with;
     v1::Engagement {
@@ -170,65 +170,65 @@ pub fn engagement_to_stored(with: &With) -> v1::Engagement {
     }
 }
 
-/// Checks and takes over the command that puts an object.
+/// Validates and converts the stored form of a `Put` command.
 ///
 /// # Errors
 ///
-/// Those of [`command_from_stored`](super::command_from_stored).
+/// Fails like [`command_from_stored`](super::command_from_stored).
 pub fn put_from_stored(stored: v1::config_command::Put) -> Result<Put, Rejection> {
     Stored::from_stored(stored, "Put")
 }
 
-/// What a CRM adds to the customers of a queue, for front ends.
+/// Validates and converts the stored form of a queue's screen pop rules, for ingresses.
 ///
 /// # Errors
 ///
-/// Those of the URLs and times in it, and [`Rejection::Malformed`].
+/// Returns [`Rejection::Malformed`] or the validation error of a URL or duration.
 pub fn card_rules_from_stored(stored: v1::CardRules) -> Result<CardRules, Rejection> {
     Stored::from_stored(stored, "CardRules")
 }
 
-/// How telephone numbers are dialled, for front ends.
+/// Validates and converts the stored form of a numbering plan, for ingresses.
 ///
 /// # Errors
 ///
-/// Those of [`NumberPlan::normalise`].
+/// Fails like [`NumberPlan::normalise`].
 pub fn number_plan_from_stored(stored: v1::NumberPlan) -> Result<NumberPlan, Rejection> {
     Stored::from_stored(stored, "NumberPlan")
 }
 
-/// A kind of contacts that somebody asks for.
+/// Converts a channel from its stored form.
 ///
 /// # Errors
 ///
-/// [`Rejection::Malformed`] if there is none of this number.
+/// Returns [`Rejection::Malformed`] if the value is unknown.
 pub fn channel_from_stored(stored: i32) -> Result<Channel, Rejection> {
     Stored::from_stored(stored, "channel")
 }
 
-/// An outcome that somebody asks for.
+/// Converts an outcome from its stored form.
 ///
 /// # Errors
 ///
-/// [`Rejection::Malformed`] if there is none of this number.
+/// Returns [`Rejection::Malformed`] if the value is unknown.
 pub fn outcome_from_stored(stored: i32) -> Result<Outcome, Rejection> {
     Stored::from_stored(stored, "outcome")
 }
 
-/// An island, from its stored form.
+/// Validates and converts the stored form of an island.
 ///
 /// # Errors
 ///
-/// It is malformed.
+/// Fails if the message is malformed.
 pub fn island_from_stored(stored: v1::Island) -> Result<Island, Rejection> {
     Stored::from_stored(stored, "Island")
 }
 
-/// What an island has handed back, from its stored form.
+/// Validates and converts the stored form of an island's merge status.
 ///
 /// # Errors
 ///
-/// It is malformed.
+/// Fails if the message is malformed.
 pub fn given_back_from_stored(stored: v1::GivenBack) -> Result<GivenBack, Rejection> {
     Stored::from_stored(stored, "GivenBack")
 }

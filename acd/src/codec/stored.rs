@@ -1,8 +1,8 @@
 //! Conversion between values and their stored form.
 //!
-//! A message is described once, as a list of its fields; [`Stored`] of each field does the rest,
-//! in both directions. A field that differs between the two sides, or is forgotten on one of
-//! them, does not compile.
+//! Each message is declared once as a list of fields, and each field's [`Stored`] implementation
+//! converts in both directions. A field that is missing or mismatched on either side is a compile
+//! error.
 
 use alloc::string::{String, ToString};
 use alloc::{boxed::Box, format, vec::Vec};
@@ -28,12 +28,12 @@ use crate::time::{AttendedTime, LogTime, Millis};
 use crate::timetable::Rules;
 use crate::webhook::WebhookSecret;
 
-/// A value with a stored form `M`: a message, or a field of one.
+/// A value with a stored form `M`, which is a message or a field.
 pub(crate) trait Stored<M>: Sized {
-    /// The stored form.
+    /// Converts the value to its stored form.
     fn to_stored(&self) -> M;
 
-    /// Checks and takes over a stored form. `at` names the field in refusals.
+    /// Validates and converts a stored form. `at` names the field in rejections.
     fn from_stored(stored: M, at: &'static str) -> Result<Self, Rejection>;
 }
 
@@ -41,21 +41,21 @@ pub(crate) fn malformed(what: String) -> Rejection {
     Rejection::Malformed { what }
 }
 
-/// A required message that is not there.
+/// Returns the rejection for a missing required message.
 pub(crate) fn missing(at: &str) -> Rejection {
     malformed(format!("{at} is missing"))
 }
 
-/// A choice that is not there, or one that this program has no word for: readers skip fields
-/// they do not know.
+/// Returns the rejection for a `oneof` that is missing or unknown to this binary. The two look
+/// alike because decoders skip unknown fields.
 pub(crate) fn no_choice(at: &str) -> Rejection {
     malformed(format!("{at} is missing or unknown to this version"))
 }
 
 // -- Messages -----------------------------------------------------------------------------------
 
-/// Reads one field, and passes it through a check if there is one. The check also says as what
-/// the field is read.
+/// Reads one field and applies an optional check, whose parameter type determines the type that is
+/// read.
 macro_rules! read_field {
     ($value:expr, $at:expr) => {
         $crate::codec::stored::Stored::from_stored($value, $at)?
@@ -66,8 +66,10 @@ macro_rules! read_field {
 }
 pub(crate) use read_field;
 
-/// Makes structs [`Stored`] as the messages of the same names: `Struct { fields; field as
-/// other_name }`, with `=> check` behind a field for [`read_field`].
+/// Implements [`Stored`] for structs and the messages of the same names.
+///
+/// The syntax is `Struct { fields; field as other_name }`. A field may be followed by `=> check`,
+/// which is passed to [`read_field`].
 macro_rules! stored_messages {
     ($($type:ident {
         $($same:ident $(=> $check:path)?),* $(,)?
@@ -107,8 +109,8 @@ macro_rules! stored_messages {
 }
 pub(crate) use stored_messages;
 
-/// Makes a type that is [`Stored`] as a message one that is required as a field: protobuf can
-/// leave out any message.
+/// Implements [`Stored`] for a required message field, since protobuf treats every message field as
+/// optional.
 macro_rules! required {
     ($($type:ident),+) => {$(
         impl $crate::codec::stored::Stored<Option<proto::stored::v1::$type>> for $type {
@@ -311,9 +313,9 @@ impl Stored<u64> for Millis {
     }
 }
 
-// -- Words --------------------------------------------------------------------------------------
+// -- Enums ----------------------------------------------------------------------------------------
 
-/// Makes enums without data [`Stored`] as the enum of the same name.
+/// Implements [`Stored`] for fieldless enums and the protobuf enums of the same names.
 macro_rules! stored_words {
     ($($type:ident { $($variant:ident),+ })+) => {$(
         impl $crate::codec::stored::Stored<i32> for $type {
@@ -340,7 +342,8 @@ macro_rules! stored_words {
 }
 pub(crate) use stored_words;
 
-/// Names the variants of an enum for tests, as `WorkCommand::Hold`: they want a sample of each.
+/// Lists an enum's variant names, such as `WorkCommand::Hold`, so that tests can require a sample
+/// of each.
 #[cfg(test)]
 macro_rules! variants {
     ($type:ident { $($variant:ident),+ $(,)? }) => {
@@ -361,7 +364,7 @@ macro_rules! variants {
 #[cfg(test)]
 pub(crate) use variants;
 
-/// A word of a later version, or none at all.
+/// Returns the rejection for an enum value that is invalid or from a newer version.
 pub(crate) fn unknown_word(at: &str, number: i32) -> Rejection {
     malformed(format!("{at} is {number}, which is unknown to this version"))
 }
@@ -404,7 +407,8 @@ impl Stored<Vec<i32>> for Channels {
     }
 }
 
-/// Refuses a channel that queues do not take, as a program does that does not know it.
+/// Rejects a channel that queues cannot take, with the same error as a binary that does not know
+/// the channel.
 pub(crate) fn incoming(channel: Channel, at: &str) -> Result<Channel, Rejection> {
     match Channel::ALL.contains(&channel) {
         true => Ok(channel),

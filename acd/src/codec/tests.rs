@@ -12,7 +12,7 @@ use super::*;
 use crate::command::{Command, ContactCommand};
 
 #[test]
-fn every_command_comes_back_as_it_was() {
+fn every_command_round_trips() {
     for submission in samples::submissions() {
         let bytes = encode_submission(&submission);
         assert_eq!(decode_submission(&bytes), Ok(submission));
@@ -20,7 +20,7 @@ fn every_command_comes_back_as_it_was() {
 }
 
 #[test]
-fn every_command_comes_back_from_its_message() {
+fn every_command_round_trips_through_any_command() {
     for Submission { command, .. } in samples::submissions() {
         assert_eq!(command_from_stored(command_to_stored(&command)), Ok(command));
     }
@@ -35,11 +35,11 @@ fn every_command_has_a_sample() {
     }
 }
 
-/// Of two commands in one message, the last that it knows holds.
+/// If a message contains two commands, a decoder keeps the last one that it knows.
 #[test]
-fn until_an_upgrade_is_finished_all_read_what_the_release_before_reads() {
+fn decoding_matches_previous_release_until_upgrade_is_finalised() {
     let samples = samples::submissions();
-    // Some commands are later only for what is in them: the release before refuses that.
+    // Some commands are newer only because of their content, which the previous release rejects.
     let is_later = |one: &&Submission| {
         let same = samples.iter().filter(|other| variant(&other.command) == variant(&one.command));
         same.map(|other| other.command.since()).min() > Some(3)
@@ -59,16 +59,17 @@ fn until_an_upgrade_is_finished_all_read_what_the_release_before_reads() {
             assert!(read(&[&second]).is_err(), "{later:?}");
             assert_eq!(read(&[&first, &second]).as_ref(), Ok(&expected), "{later:?}");
             assert_eq!(read(&[&second, &first]).as_ref(), Ok(&expected), "{later:?}");
-            // The same command twice is one with the fields of both.
+            // Two occurrences of the same command merge their fields.
             assert_eq!(read(&[&first, &second, &first]), read(&[&first, &first]), "{later:?}");
         }
     }
 }
 
-/// A program that does not know a field skips whatever is in it, and refuses what cannot be skipped.
+/// A binary skips the content of an unknown field, and rejects a field that cannot be skipped.
 #[test]
-fn a_later_field_is_skipped_whatever_it_is() {
-    // `way`: no label, no text, a number, a group with a number in it.
+fn newer_field_is_skipped_regardless_of_content() {
+    // Invalid values of `way`: an empty label, invalid UTF-8, a varint, and a group containing a
+    // varint.
     let ways: [&[u8]; 4] = [&[0x72, 0], &[0x72, 1, 0xff], &[0x70, 1], &[0x73, 0x08, 1, 0x74]];
     let plain = Submission { way: None, ..samples::enqueue() };
     let with = |way: &[u8]| [&encode_submission(&plain)[..], way].concat();
@@ -77,7 +78,8 @@ fn a_later_field_is_skipped_whatever_it_is() {
         assert!(decode_submission_by(4, &with(way)).is_err(), "{way:?}");
     }
     assert!(decode_submission_by(3, &with(&[0x73])).is_err(), "a group without an end");
-    // The decoder knows 100 levels. A submission and a group of commands are two, a later command is the third.
+    // The decoder's recursion limit is 100. The submission, the command group and the newer command
+    // use three levels.
     let command = |levels: usize| {
         let groups = [[0x8b, 1].repeat(levels), [0x8c, 1].repeat(levels)].concat();
         let mut command = vec![0x2a];
@@ -89,7 +91,7 @@ fn a_later_field_is_skipped_whatever_it_is() {
 }
 
 #[test]
-fn an_entry_comes_back_as_it_was() {
+fn entry_round_trips() {
     let submissions: Vec<Bytes> =
         samples::submissions().iter().map(|s| Bytes::from(encode_submission(s))).collect();
     let bytes = Bytes::from(encode_entry(LogTime(limits::STAMP_MAX), submissions.clone()));
@@ -100,11 +102,11 @@ fn an_entry_comes_back_as_it_was() {
     assert_eq!(nothing, Ok(StoredEntry { stamp: LogTime(0), submissions: vec![] }));
 }
 
-/// Such bytes are on people's disks. If this test fails, the change needs a
-/// new format version, not a new constant.
+/// These bytes exist on users' disks. If this test fails, add a format version instead of updating
+/// the constant.
 #[test]
-fn the_bytes_of_an_enqueue_do_not_change() {
-    // These fields are younger than those bytes.
+fn enqueue_encoding_is_stable() {
+    // These fields are newer than the fixture.
     let mut submission = Submission { way: None, ..samples::enqueue() };
     if let Command::Contact(ContactCommand::Enqueue(enqueue)) = &mut submission.command {
         enqueue.asked_for = None;
@@ -135,7 +137,7 @@ const ENQUEUE: &str = concat!(
 );
 
 #[test]
-fn the_bytes_of_an_entry_do_not_change() {
+fn entry_encoding_is_stable() {
     let bytes = encode_entry(LogTime(1_770_000_000_123), [vec![1, 2], vec![]]);
     assert_eq!(hex(&bytes), "080110fbc8e2e1c1331a0201021a00");
 }
@@ -144,9 +146,9 @@ fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-// -- Refusals -----------------------------------------------------------------------------------
+// -- Rejections -----------------------------------------------------------------------------------
 
-/// What is said of a submission that is right but for this change of its stored form.
+/// Returns the error message for a valid sample after `change` is applied to its stored form.
 fn refusal(sample: &str, change: impl Fn(&mut v1::Submission)) -> String {
     let of_variant = |s: &Submission| variant(&s.command) == sample;
     let submission = samples::submissions().into_iter().find(of_variant).unwrap();
@@ -155,7 +157,7 @@ fn refusal(sample: &str, change: impl Fn(&mut v1::Submission)) -> String {
     decode_submission(&stored.encode_to_vec()).unwrap_err().to_string()
 }
 
-/// A change inside one command of one group.
+/// Corrupts one command of a group and returns the error message.
 macro_rules! within {
     ($group:ident, $module:ident, $variant:ident, $command:ident => $change:expr) => {
         refusal(concat!(stringify!($group), "Command::", stringify!($variant)), |submission| {
@@ -237,7 +239,7 @@ fn a_missing_part_is_named() {
 }
 
 #[test]
-fn what_is_no_id_text_or_word_is_refused() {
+fn invalid_ids_strings_and_enums_are_rejected() {
     let refused = [
         (
             refusal("SiteCommand::Put", |s| s.principal = "Bob".into()),
@@ -281,7 +283,7 @@ fn what_is_no_id_text_or_word_is_refused() {
 }
 
 #[test]
-fn a_number_out_of_its_bounds_is_refused() {
+fn out_of_range_numbers_are_rejected() {
     let refused = [
         (enqueue!(e => e.priority = 10), "priority is 10, must be 0 to 9"),
         (enqueue!(e => e.requirements[0].level = 0), "skill level is 0, must be 1 to 10"),
@@ -319,7 +321,7 @@ fn a_number_out_of_its_bounds_is_refused() {
 }
 
 #[test]
-fn a_list_that_is_too_long_or_names_a_thing_twice_is_refused() {
+fn oversized_lists_and_duplicates_are_rejected() {
     let refused = [
         (
             enqueue!(e => e.requirements.push(e.requirements[0].clone())),
@@ -344,7 +346,7 @@ fn a_list_that_is_too_long_or_names_a_thing_twice_is_refused() {
 }
 
 #[test]
-fn required_skills_come_out_in_their_one_order() {
+fn required_skills_are_sorted_on_decode() {
     let submission = samples::enqueue();
     let mut stored: v1::Submission = submission.to_stored();
     let Some(v1::submission::Command::Contact(group)) = &mut stored.command else {
@@ -358,7 +360,7 @@ fn required_skills_come_out_in_their_one_order() {
 }
 
 #[test]
-fn a_medium_that_is_left_out_of_the_capacity_has_none() {
+fn omitted_medium_has_zero_capacity() {
     let mut stored: v1::Capacity = crate::config::Capacity::default().to_stored();
     stored.message = None;
     let capacity = crate::config::Capacity::from_stored(stored, "capacity").unwrap();
@@ -366,7 +368,7 @@ fn a_medium_that_is_left_out_of_the_capacity_has_none() {
 }
 
 #[test]
-fn an_entry_of_another_version_is_refused_by_its_version() {
+fn entry_of_unsupported_version_is_rejected() {
     let entry = |format_version, stamp_ms, count| {
         let submissions = vec![Bytes::new(); count];
         let bytes = v1::Entry { format_version, stamp_ms, submissions }.encode_to_vec();
@@ -394,7 +396,7 @@ fn an_entry_of_another_version_is_refused_by_its_version() {
 }
 
 #[test]
-fn one_broken_submission_leaves_the_others_readable() {
+fn corrupt_submission_leaves_others_readable() {
     let good = encode_submission(&samples::enqueue());
     let entry = encode_entry(LogTime(1), [vec![0xff], good]);
     let entry = decode_entry(entry.into()).unwrap();
@@ -403,9 +405,9 @@ fn one_broken_submission_leaves_the_others_readable() {
     assert_eq!(decode_submission(&entry.submissions[1]), Ok(samples::enqueue()));
 }
 
-// -- Whatever the bytes -------------------------------------------------------------------------
+// -- Arbitrary bytes ------------------------------------------------------------------------------
 
-/// Refused, or a submission that is as good as any: it can be encoded and comes back.
+/// Asserts that `bytes` are either rejected or decode to a submission that round-trips.
 fn refused_or_sound(bytes: &[u8]) {
     if let Ok(submission) = decode_submission(bytes) {
         let again = decode_submission(&encode_submission(&submission));
@@ -426,7 +428,7 @@ proptest! {
     }
 
     #[test]
-    fn damaged_commands_are_refused_or_sound(
+    fn corrupt_commands_are_rejected_or_round_trip(
         sample in any::<prop::sample::Index>(),
         flips in prop::collection::vec((any::<prop::sample::Index>(), any::<u8>()), 0..4),
         cut in any::<prop::sample::Index>(),

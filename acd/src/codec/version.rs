@@ -1,4 +1,4 @@
-//! Versions of a format, and the readers of those that can be read.
+//! Format versions and their readers.
 
 use alloc::format;
 
@@ -7,12 +7,12 @@ use bytes::Bytes;
 use super::stored::malformed;
 use crate::rejection::Rejection;
 
-/// The readers of a format, oldest version first, without gaps. The last is the version that is
+/// The readers of a format's consecutive versions, oldest first. The last is the version that is
 /// written.
 pub(super) struct Readers<T: 'static> {
-    /// Name of the format, for refusals.
+    /// Name of the format, for error messages.
     pub what: &'static str,
-    /// Each version that can be read, with its reader.
+    /// Each supported version with its reader.
     pub readers: &'static [(u32, Reader<T>)],
 }
 
@@ -20,7 +20,7 @@ pub(super) struct Readers<T: 'static> {
 pub(super) type Reader<T> = fn(Bytes) -> Result<T, Rejection>;
 
 impl<T> Readers<T> {
-    /// Reads bytes of a version, or refuses that version.
+    /// Decodes `bytes` as `version`, or rejects an unsupported version.
     pub fn read(&self, version: u32, bytes: Bytes) -> Result<T, Rejection> {
         match self.readers.iter().find(|(known, _)| *known == version) {
             Some((_, reader)) => reader(bytes),

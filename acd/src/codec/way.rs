@@ -1,4 +1,4 @@
-//! The ways of contacts, in the state and in records.
+//! Protobuf conversion of contact histories, for the state and records.
 
 use proto::stored::v1;
 

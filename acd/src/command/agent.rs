@@ -1,113 +1,114 @@
-//! Sessions and presence of agents.
+//! Commands for agent sessions and presence.
 
 use crate::channel::Medium;
 use crate::config::{Phone, PhoneNumber};
 use crate::ids::{AgentId, ContactId, NodeId, QueueId, SessionEpoch};
 use crate::text::{Attributes, Label};
 
-/// Sessions and presence of agents.
+/// A command that changes an agent's session or presence.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum AgentCommand {
-    /// Opens a session on a node. One that exists is taken over, with its offers and contacts.
+    /// Opens a session on a node, taking over any existing session with its offers and contacts.
     LogIn {
         /// The agent who logs in.
         agent: AgentId,
-        /// The node the session is on; its site is where the agent works.
+        /// The node that hosts the session. Its site is where the agent works.
         node: NodeId,
     },
-    /// Ends the session. Offers go back; live contacts must be ended first.
+    /// Ends the session and requeues its offers. Live contacts must be ended first.
     LogOut {
         /// The agent who logs out.
         agent: AgentId,
-        /// The session that ends; one that is over is refused.
+        /// The session to end. A stale epoch is rejected.
         epoch: SessionEpoch,
     },
-    /// The agent can be offered contacts.
+    /// Makes the agent available for offers.
     Ready {
         /// The agent who is ready.
         agent: AgentId,
-        /// The agent's present session.
+        /// The agent's current session.
         epoch: SessionEpoch,
     },
-    /// The agent cannot. While busy it is noted and applied when free.
+    /// Makes the agent unavailable for offers. For a busy agent, takes effect once the agent is
+    /// free.
     NotReady {
         /// The agent who is not ready.
         agent: AgentId,
-        /// The agent's present session.
+        /// The agent's current session.
         epoch: SessionEpoch,
-        /// Lunch, training …
+        /// The reason, such as lunch or training.
         reason: Label,
     },
-    /// Opens a medium that was closed because the agent let a contact ring.
+    /// Reopens a medium that was closed after a missed offer (RONA).
     OpenMedium {
-        /// The agent who can be reached again.
+        /// The agent whose medium is reopened.
         agent: AgentId,
-        /// The agent's present session.
+        /// The agent's current session.
         epoch: SessionEpoch,
-        /// The medium that is opened.
+        /// The medium to reopen.
         medium: Medium,
     },
-    /// A node reports that the session's connection is lost.
+    /// Reports that a session's connection is lost. Sent by its node.
     SessionLost {
         /// The agent whose connection is lost.
         agent: AgentId,
-        /// The session that was on it; a later one is left alone.
+        /// The session that was lost. A newer session is unaffected.
         epoch: SessionEpoch,
     },
-    /// A supervisor sets an agent ready.
+    /// Sets an agent ready on behalf of a supervisor.
     SetReady {
         /// The agent who is set ready.
         agent: AgentId,
     },
-    /// A supervisor sets an agent not ready.
+    /// Sets an agent not ready on behalf of a supervisor.
     SetNotReady {
         /// The agent who is set not ready.
         agent: AgentId,
-        /// Reason, as the supervisor gives it.
+        /// The reason given by the supervisor.
         reason: Label,
     },
-    /// A supervisor ends an agent's session. Live contacts become orphans.
+    /// Ends an agent's session on behalf of a supervisor. Live contacts become orphans.
     ForceLogOut {
         /// The agent whose session is ended.
         agent: AgentId,
     },
-    /// Names the phone that rings for the agent until the agent is offline.
+    /// Selects the phone to ring until the agent goes offline.
     UsePhone {
-        /// The agent who works with it.
+        /// The agent who uses the phone.
         agent: AgentId,
-        /// The agent's present session.
+        /// The agent's current session.
         epoch: SessionEpoch,
-        /// The phone; none: that of the roster.
+        /// The phone, or `None` to use the roster's phone.
         phone: Option<Phone>,
-        /// Whether the agent works with the phone alone, and accepts offers by picking it up.
+        /// Whether the agent is phone-only and accepts offers by answering the phone.
         alone: bool,
     },
-    /// The agent's phone is in a call that is no contact, or that call is over.
+    /// Reports the start or end of a non-ACD call on the agent's phone.
     PhoneInUse {
-        /// The agent whose phone it is.
+        /// The phone's agent.
         agent: AgentId,
-        /// Whether it is: whoever was ready is not until it is over.
+        /// Whether the phone is in use. A ready agent becomes not ready until the call ends.
         in_use: bool,
     },
-    /// The agent calls a customer: the connector rings the agent's phone, then the customer's.
+    /// Places an outbound call. The connector rings the agent's phone, then the customer's.
     Call {
         /// The agent who calls.
         agent: AgentId,
-        /// The agent's present session; none: whichever that is.
+        /// The agent's current session, or `None` for any session.
         epoch: Option<SessionEpoch>,
         /// The id of the new contact, which is the idempotency key.
         contact: ContactId,
-        /// The queue on whose behalf it is.
+        /// The queue for which the call is made.
         queue: QueueId,
         /// The customer's number. It becomes the first attribute, `to`.
         number: PhoneNumber,
-        /// More attributes, for the agent's desktop and the record.
+        /// Further attributes for the agent's desktop and the record.
         attributes: Attributes,
     },
 }
 
 impl AgentCommand {
-    /// The agent it is about.
+    /// Returns the agent that the command targets.
     pub fn subject(&self) -> &AgentId {
         match self {
             Self::LogIn { agent, .. }

@@ -1,4 +1,4 @@
-//! Commands of the leader on its own account.
+//! Commands that act on the cluster itself.
 
 use alloc::vec::Vec;
 use core::fmt;
@@ -11,30 +11,30 @@ use crate::island::Island;
 use crate::text::{Address, Label};
 use crate::time::{LogTime, Millis};
 
-/// The state hash a replica had at a checkpoint.
+/// A replica's state hash at a checkpoint.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CheckpointVote {
-    /// The node whose replica it is.
+    /// The replica's node.
     pub node: NodeId,
-    /// The state hash there.
+    /// The state hash at the checkpoint.
     pub hash: u128,
 }
 
-/// The node that an operator wants to lead.
+/// The target of a leadership transfer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum LeaderChoice {
     /// Exactly this node.
     Node(NodeId),
     /// A node of this site.
     Site(SiteId),
-    /// Any node but this one.
+    /// Any node except this one.
     NotNode(NodeId),
-    /// A node of any site but this one.
+    /// Any node outside this site.
     NotSite(SiteId),
 }
 
 impl LeaderChoice {
-    /// Whether a node at a site is such a one. `site`: none if the node has none.
+    /// Returns whether `node` matches. `site` is the node's site, if it has one.
     pub fn is(&self, node: NodeId, site: Option<&SiteId>) -> bool {
         match self {
             Self::Node(wanted) => *wanted == node,
@@ -56,148 +56,153 @@ impl fmt::Display for LeaderChoice {
     }
 }
 
-/// Time, gaps, checkpoints.
+/// A command that acts on the cluster itself, such as its log time, checkpoints or islands.
 #[derive(Clone, Debug, PartialEq)]
 pub enum ClusterCommand {
-    /// The first command of a cluster: its name, its first site with node 1, and its first
-    /// operator, who gets the roles admin, operator and supervisor. Accepted once.
+    /// Bootstraps a cluster with its name, its first site with node 1, and its first administrator,
+    /// who also gets the operator and supervisor roles. Accepted only once.
     Init {
-        /// The name people see.
+        /// The cluster's display name.
         cluster: Label,
         /// The first site.
         site: SiteId,
-        /// The first operator.
+        /// The first administrator.
         admin: PrincipalId,
-        /// Whether clients own log time ([`ClusterCommand::AdvanceTo`]), which begins in 1970:
-        /// replays and tests.
+        /// Whether clients control log time ([`ClusterCommand::AdvanceTo`]), which then starts
+        /// in 1970. Used for replays and tests.
         replay: bool,
-        /// The version of the rules that it begins with; none: 1, as before there were others.
+        /// The initial feature level. `None` means 1.
         rules: Option<u32>,
     },
-    /// Nothing but time: lets due deadlines fire when nothing else happens.
+    /// Advances log time so that deadlines fire in an otherwise idle cluster.
     Tick,
-    /// The first command of a leader's term. Must lead its entry.
+    /// Starts a leader's term. Must be the first command of its entry.
     TermStarted {
-        /// The node that leads from here on.
+        /// The new leader.
         leader: NodeId,
-        /// Time in which nobody could be heard: from the last entry to this one, at most.
+        /// The time without a leader. Clamped to the time since the previous entry.
         gap: Millis,
     },
-    /// Log time is wrong by more than slewing mends: jumps forward. The jump is a gap, nobody
-    /// waited that long.
+    /// Steps log time forward when it is too far behind for slewing. The step is a gap and does not
+    /// count as attended time.
     SetTime {
-        /// The right time.
+        /// The correct time.
         to: LogTime,
     },
-    /// Moves log time in a cluster whose clients own it.
+    /// Advances log time in a cluster whose clients control it.
     AdvanceTo {
-        /// The new time; not before the present one.
+        /// The new time, which must not be earlier than the current one.
         to: LogTime,
     },
-    /// Keep the state hash at this index; judge the hashes that replicas had at the last one.
+    /// Records the state hash at this index and compares the replicas' hashes from the previous
+    /// checkpoint.
     Checkpoint {
-        /// Index of the checkpoint the votes are about; 0 with no votes.
+        /// Index of the checkpoint that the votes refer to, or 0 if there are no votes.
         about: u64,
-        /// State hashes there, as the replicas reported them.
+        /// The state hashes that the replicas reported for that checkpoint.
         votes: Vec<CheckpointVote>,
     },
-    /// Ends a rolling upgrade: every member runs a program that knows this version of the rules.
-    /// What a version changes in `apply` or in the hash begins with the next command.
+    /// Finalises a rolling upgrade once every member supports the new feature level. Changes to
+    /// behaviour and hashing take effect with the next command.
     RaiseVersion {
-        /// The version after the present one.
+        /// The next feature level.
         to: u32,
     },
-    /// An operator wants another node to lead. The leader writes it before it hands over: who
-    /// leads is Raft's matter, and this changes nothing but the audit trail.
+    /// Records an operator's request for a leadership transfer. The leader logs it before the
+    /// transfer; Raft decides leadership, so only the audit log changes.
     TransferLeader {
-        /// The node, or any of several, that should lead.
+        /// The node or nodes that should lead.
         to: LeaderChoice,
-        /// Reason why the leader stays: the command is refused with these words. None: it hands over once
-        /// this is committed, unless such a node leads already.
+        /// The reason for rejecting the transfer, used in the error message. If `None`, the leader
+        /// transfers leadership once this is committed, unless it already matches `to`.
         stays: Option<Label>,
     },
-    /// The cluster begins a new life with one node: its quorum is gone for good, or it was restored
-    /// from a backup. Written offline, as the first entry of that life; must lead its entry. All
-    /// other nodes are removed, with the sessions and streams they had, open tokens end, and
-    /// [`crate::limits::NODES_LEFT_OUT`] numbers of nodes are left out. A repeat changes nothing.
+    /// Starts a new epoch with a single node, after permanent quorum loss or a restore from backup.
+    ///
+    /// Written offline as the first command of the epoch's first entry. Removes all other nodes
+    /// with their sessions and streams, revokes open join tokens, and skips
+    /// [`crate::limits::NODES_LEFT_OUT`] node ids. Idempotent.
     Recovered {
-        /// Random number of the new life, not 0.
+        /// The new epoch, a random non-zero number.
         epoch: u64,
-        /// The only node from here on: a member, or the new one with the next number after those
-        /// that are left out.
+        /// The sole remaining node: an existing member, or a new node with the first id after the
+        /// skipped ones.
         node: NodeId,
-        /// Its site; made if it is not there.
+        /// The node's site, which is created if needed.
         site: SiteId,
         /// `host:port` at which other nodes reach it.
         address: Address,
-        /// Random number of its disk, new each time the disk is set up.
+        /// Random id of its disk, regenerated each time the disk is initialised.
         incarnation: u128,
-        /// The cluster has another authority from here on: which certificates of the former one were
-        /// good counts no more, and whoever gets one of the new one is admitted.
+        /// Whether the cluster has a new CA. If so, the certificate lists of the old CA are
+        /// discarded and any certificate from the new CA is accepted.
         new_authority: bool,
     },
-    /// Somebody takes a backup of the cluster. The node that sends it writes this as whoever asked,
-    /// before it sends anything: it changes nothing but the audit trail, and is in the backup.
+    /// Records a backup in the audit log. The sending node logs it on behalf of the requester
+    /// before sending any data, so the backup contains it.
     BackUp {
-        /// The node that sends it.
+        /// The node that sends the backup.
         node: NodeId,
-        /// The authority's key goes with it, sealed.
+        /// Whether the backup includes the encrypted CA key.
         with_authority: bool,
     },
-    /// Customers are to be forgotten: each node takes what is recorded of them out of its records. Whoever of them waits to
-    /// be called back is not called.
+    /// Erases customers. Each node removes their data from its records, and their pending callbacks
+    /// are withdrawn.
     Erase {
-        /// The key of the hashes: the cluster's, or the first one. Left out of the audit trail.
+        /// The hash key, which must match the cluster's if it has one. Omitted from the audit log.
         key: u128,
-        /// Keyed hashes of what they are called.
+        /// Keyed hashes of the customers' names.
         customers: Vec<u128>,
-        /// References of their recordings, which connectors delete.
+        /// References to their recordings, which connectors delete.
         recordings: Vec<Label>,
-        /// Contacts of the only customer: those that are not over, which will leave nothing of them, and the latest others, as
-        /// a front end that is cut off may name recordings of these later. Left out of the audit trail.
+        /// When erasing a single customer, their live contacts, which will be anonymised, and their
+        /// recent ones, whose recordings a partitioned ingress may report later. Omitted from the
+        /// audit log.
         contacts: Vec<ContactId>,
     },
-    /// The leader has worked out opening hours for longer, by their timetable.
+    /// Extends a calendar with opening hours that the leader computed from its timetable.
     ExtendCalendar {
         /// The calendar.
         calendar: CalendarId,
-        /// The revision of which the timetable was read.
+        /// The calendar revision at which the timetable was read.
         revision: Revision,
         /// Open intervals, in order, without overlaps.
         open: Vec<Interval>,
-        /// Up to when the list is complete.
+        /// The time up to which the list is complete.
         covers_until: LogTime,
     },
-    /// The leader has worked out reporting days for longer, by their timetable.
+    /// Extends the reporting days with those that the leader computed from their timetable.
     ExtendDays {
-        /// The revision of the settings then.
+        /// The settings revision at which the timetable was read.
         revision: Revision,
         /// Starts of the days, in order.
         day_starts: Vec<LogTime>,
     },
-    /// A city that is cut off from the majority begins to serve its own callers, as an [island](crate::island): the first entry of
-    /// a log of its own, behind the state that its node has of the cluster. Must lead its entry. A repeat changes nothing.
+    /// Starts an [island](crate::island) at a site that is partitioned from the quorum.
+    ///
+    /// This is the first entry of the island's own log, which continues from the node's copy of the
+    /// cluster state. Must be the first command of its entry. Idempotent.
     Isolated {
-        /// Random number of the island, not 0.
+        /// The island's epoch, a random non-zero number.
         epoch: u64,
-        /// Its only node.
+        /// The island's only node.
         node: NodeId,
     },
-    /// The island takes nothing more, and is handed back: the last entry of its log.
+    /// Ends an island so that it can be merged. This is the last entry of its log.
     EndIsland {
-        /// Its city.
+        /// The island's site.
         site: SiteId,
     },
-    /// A part of what an island hands back to the cluster ([`HandBack`](crate::island::HandBack)). Parts are taken in their order,
-    /// each once.
+    /// Merges one part of an island's data ([`HandBack`](crate::island::HandBack)) into the
+    /// cluster. Parts are applied in order, each exactly once.
     Adopt {
         /// The island.
         island: Island,
-        /// The last number that it has drawn.
+        /// The last sequence number that the island assigned.
         drawn: Seq,
-        /// Number of the part, from 0 on.
+        /// Zero-based index of the part.
         part: u32,
-        /// Nothing comes after it.
+        /// Whether this is the last part.
         last: bool,
         /// Encoded `IslandItem` messages.
         items: Vec<Bytes>,

@@ -1,5 +1,7 @@
-//! Configuration. `expected` is the revision a change replaces: 0 means "must not exist yet",
-//! none means "whatever is there".
+//! Configuration commands.
+//!
+//! `expected` is the revision that a change replaces. 0 means that the object must not exist yet,
+//! and `None` skips the check.
 
 use alloc::vec::Vec;
 
@@ -19,258 +21,258 @@ use crate::time::{LogTime, Millis};
 use crate::timetable::Rules;
 use crate::webhook::{WebhookConfig, WebhookProgress, WebhookSecret};
 
-/// Changes of configured objects.
+/// A command that changes configuration.
 #[derive(Clone, Debug, PartialEq)]
 pub enum ConfigCommand {
-    /// Creates or changes an object with all its fields.
+    /// Creates or updates an object with all its fields.
     Put(Put),
-    /// Creates or changes a queue. Settings that have commands of their own stay as they are.
+    /// Creates or updates a queue. Settings that have their own commands are left unchanged.
     PutQueue {
-        /// The whole configuration; its id says which queue.
+        /// The queue's configuration, including its id.
         config: QueueConfig,
-        /// Revision it replaces.
+        /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Deletes a queue. In use it is refused with what uses it, or, with a successor, its waiting
-    /// contacts move there first.
+    /// Deletes a queue. With a successor, its contacts move there first; without one, a queue in
+    /// use is rejected with the name of a user.
     DeleteQueue {
         /// The queue to delete.
         queue: QueueId,
-        /// The queue that its contacts move to.
+        /// The queue that takes over its contacts.
         successor: Option<QueueId>,
-        /// Revision it must have; none: any.
+        /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Closes a queue at once until a time.
+    /// Closes a queue immediately, until a given time.
     CloseQueue {
         /// The queue to close.
         queue: QueueId,
-        /// Time at which it opens again by itself.
+        /// Time at which the queue reopens automatically.
         until: LogTime,
-        /// Whether those who wait are turned away too.
+        /// Whether to reject the waiting contacts too.
         flush: bool,
-        /// Revision it must have; none: any.
+        /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Ends a closure before its time.
+    /// Reopens a closed queue early.
     ReopenQueue {
         /// The queue to open.
         queue: QueueId,
-        /// Revision it must have; none: any.
+        /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Creates or changes opening hours.
+    /// Creates or updates a calendar of opening hours.
     PutCalendar {
-        /// The whole calendar; its id says which.
+        /// The calendar, including its id.
         config: Calendar,
-        /// Revision it replaces.
+        /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Deletes opening hours that no queue uses.
+    /// Deletes a calendar that no queue uses.
     DeleteCalendar {
         /// The calendar to delete.
         calendar: CalendarId,
-        /// Revision it must have; none: any.
+        /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Creates or renames a skill.
     PutSkill {
-        /// Id of the skill, new or known.
+        /// Id of the new or existing skill.
         skill: SkillId,
-        /// The name people see.
+        /// The display name.
         name: Label,
-        /// Revision it replaces.
+        /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Deletes a skill that nothing uses.
+    /// Deletes an unused skill.
     DeleteSkill {
         /// The skill to delete.
         skill: SkillId,
-        /// Revision it must have; none: any.
+        /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Creates or changes an agent. Settings that have commands of their own stay as they are.
+    /// Creates or updates an agent. Settings that have their own commands are left unchanged.
     PutAgent {
-        /// The whole roster entry; its id says which agent.
+        /// The roster entry, including the agent's id.
         config: AgentConfig,
-        /// Revision it replaces.
+        /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Deletes an agent who is offline and has no contacts.
     DeleteAgent {
         /// The agent to delete.
         agent: AgentId,
-        /// Revision it must have; none: any.
+        /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Moves an agent to other queues (and another home site), for a while or for good.
+    /// Moves an agent to other queues and optionally another home site, temporarily or permanently.
     MoveAgent {
         /// The agent to move.
         agent: AgentId,
         /// The queues to serve.
         queues: Vec<Assignment>,
-        /// The home site; none: as it is.
+        /// The new home site, or `None` to keep the current one.
         home_site: Option<SiteId>,
-        /// For how long; none: for good.
+        /// Duration of the move, or `None` for a permanent move.
         duration: Option<Millis>,
-        /// Revision it must have; none: any.
+        /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Ends a temporary move before its time.
+    /// Ends a temporary move early.
     EndMove {
-        /// The agent who goes back to the usual queues.
+        /// The agent who returns to the roster's queues.
         agent: AgentId,
-        /// Revision it must have; none: any.
+        /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Gives a principal its roles.
+    /// Sets a principal's roles.
     PutPrincipal {
-        /// The person or machine.
+        /// The user or machine.
         principal: PrincipalId,
-        /// All roles it has from now on.
+        /// The complete new set of roles.
         roles: Roles,
-        /// For an ingress: where its media is.
+        /// For an ingress, the site of its media.
         site: Option<SiteId>,
-        /// Revision it replaces.
+        /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Limits what a principal sees, and steers for others.
+    /// Restricts what a principal may view and manage.
     PutScope {
-        /// The person or machine.
+        /// The user or machine.
         principal: PrincipalId,
-        /// The limit from now on.
+        /// The new scope.
         scope: Scope,
-        /// Revision of the principal it must have; none: any.
+        /// Expected revision of the principal, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Takes all roles away.
+    /// Removes all of a principal's manually assigned roles.
     DeletePrincipal {
-        /// The person or machine.
+        /// The user or machine.
         principal: PrincipalId,
-        /// Revision it must have; none: any.
+        /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Changes the settings of the centre.
     PutSettings {
-        /// All settings from now on.
+        /// The complete new settings.
         settings: Settings,
-        /// Revision they replace.
+        /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Sets how customers of a queue are called back.
+    /// Sets a queue's callback rules.
     PutCallbacks {
         /// The queue.
         queue: QueueId,
-        /// The rules from now on.
+        /// The new rules.
         rules: CallbackRules,
-        /// Revision it must have; none: any.
+        /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Keeps the rules from which opening hours or reporting days are worked out. Whoever puts a calendar or
-    /// the settings anew takes them away.
+    /// Stores the rules from which opening hours or reporting days are computed. Changing the hours
+    /// or days without the rules invalidates the rules.
     PutTimetable {
-        /// The calendar; none: the reporting days.
+        /// The calendar, or `None` for the reporting days.
         of: Option<CalendarId>,
-        /// The rules from now on; none: none.
+        /// The new rules, or `None` to remove them.
         rules: Option<Rules>,
     },
-    /// Sets for how long records are kept.
+    /// Sets the retention periods of records.
     PutRetention {
-        /// The rules from now on.
+        /// The new retention periods.
         keep: Retention,
-        /// Revision of the settings they must have; none: any.
+        /// Expected revision of the settings, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Sets by which OpenID provider people sign in.
+    /// Sets the OpenID provider for single sign-on.
     PutProvider {
-        /// The provider from now on; none: none.
+        /// The new provider, or `None` to remove it.
         provider: Option<Provider>,
-        /// Revision of the settings they must have; none: any.
+        /// Expected revision of the settings, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Sets by which attributes front ends name customers, besides `customer` and `from`.
+    /// Sets the attributes that identify a customer, in addition to `customer` and `from`.
     PutCustomerAttributes {
-        /// The attributes from now on.
+        /// The new attribute names.
         attributes: Vec<Label>,
-        /// Revision of the settings they must have; none: any.
+        /// Expected revision of the settings, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Gives an agent a phone.
+    /// Sets an agent's roster phone.
     PutPhone {
-        /// The agent whose phone it is.
+        /// The agent.
         agent: AgentId,
-        /// The phone from now on; none: none.
+        /// The new phone, or `None` to remove it.
         phone: Option<Phone>,
-        /// Revision of the roster entry it must have; none: any.
+        /// Expected revision of the roster entry, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Puts an agent into teams.
+    /// Sets an agent's teams.
     PutTeams {
         /// The agent.
         agent: AgentId,
-        /// All teams from now on.
+        /// The complete new list of teams.
         teams: Vec<TeamId>,
-        /// Revision of the roster entry it must have; none: any.
+        /// Expected revision of the roster entry, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Creates or changes an entry of a list that agents choose from.
+    /// Creates or updates a reason or disposition code.
     PutChoice {
-        /// The whole entry; its list and id say which.
+        /// The code, including its list and id.
         config: Choice,
-        /// Revision it replaces.
+        /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Deletes an entry of a list that agents choose from. What was recorded with its id stays.
+    /// Deletes a reason or disposition code. Records that use its id are unchanged.
     DeleteChoice {
-        /// The list.
+        /// The list that contains the code.
         list: ChoiceList,
-        /// The entry to delete.
+        /// The code to delete.
         choice: ChoiceId,
-        /// Revision it must have; none: any.
+        /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Sets which conversations of a queue are recorded.
     PutRecording {
         /// The queue.
         queue: QueueId,
-        /// The rules from now on; none: none are recorded.
+        /// The new rules, or `None` to disable recording.
         rules: Option<RecordingRules>,
-        /// Revision it must have; none: any.
+        /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Sets what a CRM adds to the customers of a queue.
+    /// Sets a queue's screen pop and CRM lookup.
     PutCard {
         /// The queue.
         queue: QueueId,
-        /// The rules from now on.
+        /// The new rules.
         rules: CardRules,
-        /// Revision it must have; none: any.
+        /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Creates or changes a webhook. One that is changed goes on where it was, and gets a test event.
+    /// Creates or updates a webhook. An updated webhook keeps its cursor and gets a test event.
     PutWebhook {
-        /// The whole webhook; its id says which.
+        /// The webhook's configuration, including its id.
         config: WebhookConfig,
-        /// By what its events are signed; none: by what they are now. The audit trail does not have it.
+        /// The signing secret, or `None` to keep the current one. Omitted from the audit log.
         secret: Option<WebhookSecret>,
-        /// Revision it replaces.
+        /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Sends no more events to a webhook.
+    /// Deletes a webhook.
     DeleteWebhook {
         /// The webhook to delete.
         webhook: WebhookId,
-        /// Revision it must have; none: any.
+        /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// By a gateway: it sends the events of a webhook. For [`WEBHOOK_RESERVED_FOR`](crate::limits::WEBHOOK_RESERVED_FOR) no
-    /// other one may. This is no act of administration.
+    /// Takes or renews a gateway's exclusive lease on a webhook's delivery for
+    /// [`WEBHOOK_RESERVED_FOR`](crate::limits::WEBHOOK_RESERVED_FOR). Not audited.
     ReportWebhook {
         /// The webhook.
         webhook: WebhookId,
-        /// The gateway, with a number for each time that it begins.
+        /// The gateway's name, with a number that is unique to each start.
         sender: Label,
-        /// Its progress; none: it begins.
+        /// The delivery progress, or `None` when first taking the lease.
         progress: Option<WebhookProgress>,
     },
 }

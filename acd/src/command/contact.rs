@@ -1,4 +1,4 @@
-//! Reports of front ends about customers.
+//! Commands for contacts, mostly sent by ingresses.
 
 use alloc::vec::Vec;
 
@@ -8,37 +8,39 @@ use crate::ids::{AgentId, ContactId, NodeId, OfferToken, PrincipalId, QueueId, S
 use crate::text::{Attributes, Label};
 use crate::time::{LogTime, Millis};
 
-/// Puts a contact in. Idempotent by contact id: a repeat gets the same answer, a different
-/// contact under the same id is refused.
+/// A request to enqueue a contact.
+///
+/// Idempotent by contact id: a retry gets the original reply, and a different contact with the same
+/// id is rejected.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Enqueue {
     /// The id, which is the idempotency key.
     pub contact: ContactId,
-    /// The queue it should wait in.
+    /// The queue to wait in.
     pub queue: QueueId,
-    /// Call, chat, e-mail …
+    /// The contact's channel.
     pub channel: Channel,
-    /// Priority, 0–9; the queue says what it is worth.
+    /// Priority from 0 to 9. The queue defines its effect.
     pub priority: Priority,
-    /// The site where its media is; none: the site of the ingress.
+    /// The site of the contact's media, or `None` for the ingress's site.
     pub site: Option<SiteId>,
-    /// Skills it needs in every step.
+    /// Skills required in every routing step.
     pub requirements: Requirements,
-    /// The agent to wait for: the last one, the named one.
+    /// The preferred agent, such as the customer's last or named agent.
     pub preferred: Option<AgentId>,
-    /// Longest wait for that agent while busy; none: the queue's `preferred_wait`.
+    /// Maximum wait for a busy preferred agent, or `None` for the queue's `preferred_wait`.
     pub preferred_wait: Option<Millis>,
-    /// A scheduled callback waits from then on; only for the channel callback.
+    /// The time at which a scheduled callback starts waiting. Only valid for callbacks.
     pub not_before: Option<LogTime>,
     /// Attributes for the agent's desktop.
     pub attributes: Attributes,
-    /// Hash of what the front end was asked for, if it has added what a CRM said: the CRM may say something else when
-    /// the contact is put in again. None: a repeat is the same in everything.
+    /// Hash of the original request, if the ingress has added CRM data that may differ on a retry.
+    /// If `None`, a retry must be identical.
     pub asked_for: Option<u64>,
 }
 
 impl Enqueue {
-    /// A contact of priority 0 that asks for nothing but its queue.
+    /// Creates a request with priority 0 and no requirements.
     pub fn new(contact: ContactId, queue: QueueId, channel: Channel) -> Self {
         Self {
             contact,
@@ -56,92 +58,93 @@ impl Enqueue {
     }
 }
 
-/// A contact that an ingress still has after it re-attached.
+/// A contact that an ingress still holds after reattaching.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HeldContact {
     /// Id of the contact.
     pub contact: ContactId,
-    /// The offer by which it is connected, if the ingress thinks it is.
+    /// The offer under which the ingress considers the contact connected, if any.
     pub token: Option<OfferToken>,
 }
 
-/// Reports of front ends, and supervisors' acts on a waiting contact.
+/// An ingress report or a supervisor action on a contact.
 #[derive(Clone, Debug, PartialEq)]
 pub enum ContactCommand {
-    /// Puts a contact in.
+    /// Enqueues a contact.
     Enqueue(Enqueue),
-    /// The customer is gone: before the conversation an abandon, in it its end.
+    /// Reports that the customer hung up, which abandons a waiting contact or ends a conversation.
     HangUp {
-        /// The contact whose customer is gone.
+        /// The customer's contact.
         contact: ContactId,
     },
-    /// Customer and agent are connected.
+    /// Reports that customer and agent are bridged.
     Bridged {
         /// The contact that was accepted.
         contact: ContactId,
         /// The accepted offer.
         token: OfferToken,
     },
-    /// They could not be connected: the contact goes back to its place.
+    /// Reports that bridging failed. The contact is requeued at its position.
     BridgeFailed {
         /// The contact that was accepted.
         contact: ContactId,
         /// The accepted offer.
         token: OfferToken,
     },
-    /// The customer wants to be called back instead of waiting; keeps the place.
+    /// Converts a waiting contact to a callback, keeping its queue position.
     RequestCallback {
-        /// The contact that waits.
+        /// The waiting contact.
         contact: ContactId,
-        /// Not before this time; none: when its turn comes.
+        /// The earliest time to call, or `None` to call in queue order.
         not_before: Option<LogTime>,
     },
-    /// Notes where the recording is. It may come long after the contact is closed.
+    /// Stores a reference to a recording. May arrive long after the contact has closed.
     SetRecording {
         /// The contact that was recorded.
         contact: ContactId,
-        /// Reference to the recording, as the recorder understands it.
+        /// The recorder's own reference to the recording.
         reference: Label,
     },
-    /// Notes the customer's satisfaction. It may come long after the contact is closed.
+    /// Stores a customer satisfaction (CSAT) score. May arrive long after the contact has closed.
     RecordCsat {
-        /// The contact that the customer judged.
+        /// The contact that the customer rated.
         contact: ContactId,
-        /// Satisfaction, 0–100.
+        /// The score, from 0 to 100.
         score: u8,
     },
-    /// A stream of this ingress to a node is open.
+    /// Reports that an ingress has opened a stream to a node.
     Attach {
-        /// The ingress that opened it.
+        /// The ingress that opened the stream.
         ingress: PrincipalId,
-        /// The node it leads to.
+        /// The node that hosts the stream.
         node: NodeId,
     },
-    /// That stream is gone.
+    /// Reports that an ingress's stream to a node has closed.
     Detach {
-        /// The ingress that had it.
+        /// The ingress that had the stream.
         ingress: PrincipalId,
-        /// The node it led to.
+        /// The node that hosted the stream.
         node: NodeId,
     },
-    /// After re-attaching: what the ingress still has. Each gets a verdict.
+    /// Reclaims the contacts that an ingress still holds after reattaching. The reply has a verdict
+    /// for each.
     Reattach {
-        /// At most [`crate::limits::REATTACH_CONTACTS_MAX`].
+        /// The contacts, at most [`crate::limits::REATTACH_CONTACTS_MAX`].
         contacts: Vec<HeldContact>,
     },
-    /// A supervisor moves a waiting contact to another queue; keeps arrival.
+    /// Moves a waiting contact to another queue, keeping its arrival time. Sent by a supervisor.
     Move {
         /// The contact to move.
         contact: ContactId,
-        /// The other queue.
+        /// The destination queue.
         to: QueueId,
     },
-    /// A supervisor removes a contact that nobody will take.
+    /// Removes an unanswered contact. Sent by a supervisor.
     Remove {
         /// The contact to remove.
         contact: ContactId,
     },
-    /// They could not be connected, and the front end knows why.
+    /// Reports that bridging failed for a known reason.
     BridgeFailedBecause {
         /// The contact that was accepted.
         contact: ContactId,
@@ -150,98 +153,99 @@ pub enum ContactCommand {
         /// The reason.
         why: BridgeFailure,
     },
-    /// The customer does not want to be called back any more.
+    /// Cancels a callback at the customer's request.
     WithdrawCallback {
-        /// The contact that was to be called back.
+        /// The callback to cancel.
         contact: ContactId,
     },
-    /// A supervisor listens to a conversation by phone, and says why.
+    /// Lets a supervisor monitor, whisper or barge by phone. Requires a reason.
     Overhear {
         /// The contact that is in conversation.
         contact: ContactId,
         /// The supervisor's phone.
         phone: Phone,
-        /// The way in which the supervisor takes part.
+        /// How the supervisor takes part.
         how: Overhearing,
     },
-    /// Somebody listens to the recording of a contact by phone, and says why.
+    /// Plays a contact's recording on a phone. Requires a reason.
     PlayRecording {
-        /// The contact, live or long closed.
+        /// The contact, which may be live or closed.
         contact: ContactId,
-        /// The reference to its recording: the site, a colon, and what the connector there knows it by.
+        /// The recording's reference: the site, a colon, and the id used by that site's connector.
         recording: Label,
         /// The listener's phone.
         phone: Phone,
     },
-    /// A front end has called the phone of somebody who wants to listen to a conversation or a recording.
+    /// Reports the result of dialling a listener's phone for monitoring or playback.
     ListenerCalled {
-        /// The contact to listen to, live or long closed.
+        /// The contact to listen to, which may be live or closed.
         contact: ContactId,
         /// The listener's phone.
         phone: Phone,
-        /// What came of it.
+        /// The result of dialling.
         outcome: ListenerPhone,
     },
-    /// A customer is on a line without waiting or talking there: in a menu, in a survey, or with somebody outside. It holds for
+    /// Reports that a customer is on a call without waiting or talking to an agent: in an IVR menu,
+    /// in a survey or with an external party. The report is a lease of
     /// [`OPEN_LINE_FOR`](crate::limits::OPEN_LINE_FOR).
     OnTheLine {
-        /// The contact that the line had, live or long closed, or any other id of the line.
+        /// The call's contact, which may be live or closed, or any other id for the call.
         contact: ContactId,
         /// The customer's number.
         number: PhoneNumber,
-        /// False: they have hung up.
+        /// Whether the customer is still on the call.
         stays: bool,
     },
 }
 
-/// What a front end says of a listener's phone.
+/// The result of dialling a listener's phone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ListenerPhone {
-    /// It rings.
+    /// The phone is ringing.
     Rings,
-    /// It does not ring, as it is in a call.
+    /// The phone is in another call.
     Busy,
-    /// It does not ring, as it is off, or no line leads to it.
+    /// The phone is off or cannot be reached.
     Unreachable,
 }
 
-/// The way in which a supervisor takes part in a conversation.
+/// How a supervisor takes part in a conversation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Overhearing {
-    /// Nobody hears the supervisor.
+    /// Silent monitoring: neither party hears the supervisor.
     Listen,
-    /// The agent alone hears the supervisor.
+    /// Only the agent hears the supervisor.
     Whisper,
-    /// All hear each other.
+    /// All parties hear each other.
     Barge,
 }
 
-/// Reason for which customer and agent could not be connected.
+/// The reason why customer and agent could not be bridged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum BridgeFailure {
-    /// The agent's phone rang, and nobody answered.
+    /// The agent's phone was not answered.
     AgentNoAnswer,
     /// The agent's phone is off.
     AgentPhoneOff,
-    /// The city of the agent's phone cannot be reached.
+    /// The site of the agent's phone is unreachable.
     AgentSiteUnreachable,
     /// The customer did not answer.
     CustomerNoAnswer,
-    /// The customer is busy.
+    /// The customer's line is busy.
     CustomerBusy,
     /// The customer's number is wrong.
     CustomerWrongNumber,
-    /// No line was free.
+    /// No trunk channel was free.
     NoLine,
 }
 
 impl BridgeFailure {
-    /// Whether the customer was called and could not be reached.
+    /// Returns whether the customer was dialled and not reached.
     pub fn is_of_customer(self) -> bool {
         matches!(self, Self::CustomerNoAnswer | Self::CustomerBusy | Self::CustomerWrongNumber)
     }
 
-    /// Whether the agent could not be reached: nobody has called the customer.
+    /// Returns whether the agent could not be reached, in which case the customer was not dialled.
     pub fn is_of_agent(self) -> bool {
         matches!(self, Self::AgentNoAnswer | Self::AgentPhoneOff | Self::AgentSiteUnreachable)
     }

@@ -1,4 +1,4 @@
-//! Drills: rehearsed failures.
+//! Commands for failure drills.
 
 use alloc::vec::Vec;
 
@@ -6,37 +6,38 @@ use crate::drill::{DrillPlan, LogCheck};
 use crate::ids::{DrillId, Revision};
 use crate::text::Label;
 
-/// Commands of operators and the leader for rehearsed failures.
+/// A drill command, sent by an operator or the leader.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DrillCommand {
-    /// Begins a drill: from here on its city counts as lost, for its own nodes too. The number of the
-    /// drill is in the reply.
+    /// Starts a drill in which a site counts as lost, including to its own nodes. The reply
+    /// contains the drill's id.
     Start {
-        /// The failure to rehearse, its length, and when to stop.
+        /// The failure to rehearse, its duration and its stop conditions.
         plan: DrillPlan,
-        /// Revision of the site.
+        /// Expected revision of the site, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// The same, and the city is cut off, not lost: its front ends reach its own nodes, and no others, so that it serves its own
-    /// callers.
+    /// Starts a drill in which a site is partitioned. Its ingresses reach only its own nodes, so it
+    /// runs in island mode.
     Isolate {
-        /// The failure to rehearse, its length, and when to stop.
+        /// The failure to rehearse, its duration and its stop conditions.
         plan: DrillPlan,
-        /// Revision of the site.
+        /// Expected revision of the site, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Ends the failure before its time: by an operator, or by the leader when it must not go on.
+    /// Ends the failure phase early. Sent by an operator, or by the leader if the drill must not
+    /// continue.
     Abort {
-        /// The drill to end.
+        /// The drill to abort.
         drill: DrillId,
-        /// Reason, for the account of the drill.
+        /// The reason, for the drill's report.
         why: Label,
     },
-    /// The leader closes the account of a drill whose failure is over.
+    /// Finalises the report of a drill whose failure phase has ended. Sent by the leader.
     End {
-        /// The drill whose account is closed.
+        /// The drill to finalise.
         drill: DrillId,
-        /// Logs of the city's nodes when it failed, by number, at most
+        /// Checks of the site's logs as of the failure, sorted by node. At most
         /// [`DRILL_LOGS_MAX`](crate::limits::DRILL_LOGS_MAX).
         logs: Vec<LogCheck>,
     },

@@ -1,4 +1,4 @@
-//! Being on duty: elevations and alarms.
+//! Commands for elevations, alarms, sign-ins and read auditing.
 
 use alloc::vec::Vec;
 
@@ -8,79 +8,83 @@ use crate::ssh_key::PublicKey;
 use crate::text::Label;
 use crate::time::{LogTime, Millis};
 
-/// Commands of people on duty and of the leader: elevations and alarms.
+/// An operational command: elevations, alarms, sign-ins and read auditing.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DutyCommand {
-    /// Lets requests that name the elevation be carried out for a while, within the roles of whoever
-    /// asks. Its number is in the reply.
+    /// Grants temporary write access to requests that name the elevation, within the principal's
+    /// roles. The reply contains its number.
     Elevate {
-        /// For how long: [`ELEVATION_MIN`](crate::limits::ELEVATION_MIN) to
+        /// The duration, from [`ELEVATION_MIN`](crate::limits::ELEVATION_MIN) to
         /// [`ELEVATION_MAX`](crate::limits::ELEVATION_MAX).
         duration: Millis,
     },
-    /// Ends an elevation before its time: one's own, or, by an admin, anybody's.
+    /// Ends an elevation early. Only an admin may end another principal's elevation.
     StepDown {
         /// Number of the elevation.
         elevation: Seq,
     },
-    /// By the leader: something is wrong. One that stands already keeps its beginning, and what people
-    /// did about it.
+    /// Raises or updates an alarm. Sent by the leader. An active alarm keeps its start time,
+    /// acknowledgement and shelving.
     RaiseAlarm {
-        /// Kind and subject, as `site-lost:lviv`.
+        /// Kind and subject, such as `site-lost:lviv`.
         alarm: AlarmId,
-        /// Description for people.
+        /// Human-readable description.
         text: Label,
-        /// Whether somebody has to act now.
+        /// Whether the alarm requires immediate action.
         critical: bool,
     },
-    /// By the leader: it is not wrong any more.
+    /// Clears an alarm. Sent by the leader.
     ClearAlarm {
-        /// The alarm that is over.
+        /// The alarm to clear.
         alarm: AlarmId,
     },
-    /// The principal has it from now on, for as long as it stands. The reason that comes with it is their note for the next
-    /// shift.
+    /// Makes the principal the owner of an active alarm. The submission's reason becomes the
+    /// handover note.
     AcknowledgeAlarm {
-        /// The alarm that is acknowledged.
+        /// The alarm to acknowledge.
         alarm: AlarmId,
     },
-    /// Nobody needs to see it for a while.
+    /// Hides an alarm temporarily.
     ShelveAlarm {
-        /// The alarm that is shelved.
+        /// The alarm to shelve.
         alarm: AlarmId,
-        /// For how long: [`SHELVED_MIN`](crate::limits::SHELVED_MIN) to
-        /// [`SHELVED_MAX`](crate::limits::SHELVED_MAX); zero: it is to be seen again now.
+        /// The duration, from [`SHELVED_MIN`](crate::limits::SHELVED_MIN) to
+        /// [`SHELVED_MAX`](crate::limits::SHELVED_MAX), or zero to unshelve.
         duration: Millis,
     },
-    /// Somebody came in otherwise than by a certificate. What they do follows in the audit trail.
+    /// Records a sign-in by any method other than a certificate. The principal's actions follow in
+    /// the audit log.
     SignIn {
-        /// The way and the address.
+        /// The authentication method and the client's address.
         way: Label,
-        /// The session that a person gets; none: a program, whose key goes on to be good.
+        /// The session to open for a user, or `None` for an integration, which keeps using its API
+        /// key.
         session: Option<NewSession>,
     },
-    /// Ends a session of one's own before its time.
+    /// Ends one of the principal's own sessions early.
     SignOut {
         /// The session.
         session: PublicKey,
     },
-    /// Somebody who was invited has chosen a password. It takes the place of the one before, and ends their other
-    /// invitations.
+    /// Sets an invited user's password, replacing any previous one and invalidating the user's
+    /// other invitations.
     SetPassword {
         /// The invitation.
         invitation: PublicKey,
-        /// The hash of the password; none: in the audit trail, which does not have it.
+        /// The password hash. `None` only in the audit log.
         password: Option<PasswordHash>,
     },
-    /// Somebody has read what is recorded of a customer. Their node keeps it until there is a majority. It names a contact,
-    /// not the customer, of whom nothing stays in the audit trail when they are erased.
+    /// Audits a read of customer data. The serving node holds the entry until there is a quorum.
+    ///
+    /// It names a contact instead of the customer, so that nothing about an erased customer remains
+    /// in the audit log.
     Read {
-        /// The contact that they read, or one of the customer whom they looked for; none: they read lists, or very many
-        /// contacts.
+        /// The contact that was read, or one contact of the customer who was looked up. `None` for
+        /// lists and bulk reads.
         contact: Option<ContactId>,
-        /// Whether they looked for its customer, and read all contacts.
+        /// Whether the contact's customer was looked up and all their contacts were read.
         customer: bool,
-        /// When they did.
+        /// The time of the read.
         at: LogTime,
     },
     /// Audits a search, an opened record or an export of customer data. Replaces [`Read`](Self::Read) from feature level 5,
@@ -116,20 +120,20 @@ pub enum AccessKind {
 }
 
 impl AccessKind {
-    /// The most criteria in the filter of one audit entry.
+    /// The maximum number of criteria in one audit entry's filter.
     pub const CRITERIA_MAX: usize = 32;
 }
 
-/// A session that begins.
+/// Parameters of a new sign-in session.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NewSession {
-    /// The hash of its secret: [`PublicKey::of_session`].
+    /// The hash of the session secret. See [`PublicKey::of_session`].
     pub key: PublicKey,
-    /// From when on it is over; after [`SESSION_MAX`](crate::limits::SESSION_MAX) at the latest.
+    /// The expiry time, clamped to [`SESSION_MAX`](crate::limits::SESSION_MAX) from now.
     pub expires: LogTime,
-    /// The SSH key by which the person came in, if it was one: the session is over without it, too.
+    /// The SSH key used to sign in, if any. The session ends with the key.
     pub ssh_key: Option<PublicKey>,
-    /// Whether the OpenID provider has let the person in: the session is good only while it [vouches](crate::voucher) for
-    /// them.
+    /// Whether the user signed in through the OpenID provider. The session is then valid only with
+    /// a current [IdP assertion](crate::voucher).
     pub vouched: bool,
 }

@@ -1,4 +1,4 @@
-//! Certificates of people and machines that are no nodes: which are good.
+//! Commands that manage the credentials of users and machines other than nodes.
 
 use alloc::vec::Vec;
 
@@ -9,81 +9,86 @@ use crate::ssh_key::PublicKey;
 use crate::text::Label;
 use crate::time::LogTime;
 
-/// Certificates of people and machines that are no nodes. A node is who it is as long as it is a
-/// member: of its name both are refused.
+/// A command that manages the credentials of a user or machine.
+///
+/// Node principals are rejected, because a node's identity follows from its membership.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum IdentityCommand {
-    /// Lists a certificate: it is good from now on. One that is listed already is not listed twice.
+    /// Lists a certificate as valid. A certificate that is already listed is not duplicated.
     Issue {
-        /// The principal it names.
+        /// The certificate's subject.
         principal: PrincipalId,
         /// Its serial number.
         serial: u128,
-        /// Until when it is valid.
+        /// Its expiry time.
         expires: LogTime,
-        /// It is the only one that is good: all others of the principal are revoked.
+        /// Whether to revoke all of the principal's other certificates.
         instead: bool,
-        /// Revision of the principal's certificates; 0: none was ever listed or revoked.
+        /// Expected revision of the principal's certificates, which is 0 if none was ever listed or
+        /// revoked.
         expected: Option<Revision>,
     },
-    /// By a node: extends a listed certificate. A renewal keeps the serial number, so revocation covers it.
+    /// Extends a listed certificate. Sent by a node. A renewal keeps the serial number, so
+    /// revocation covers it.
     Renew {
         /// The certificate's subject.
         principal: PrincipalId,
         /// Its serial number.
         serial: u128,
-        /// The new expiry. An earlier one than is listed changes nothing.
+        /// The new expiry. Ignored if it is earlier than the listed one.
         expires: LogTime,
     },
-    /// Revokes one certificate of a principal, or all.
+    /// Revokes one or all of a principal's certificates.
     Revoke {
-        /// The principal whose they are.
+        /// The certificates' subject.
         principal: PrincipalId,
-        /// The one that is revoked; none: all of them.
+        /// The serial number to revoke, or `None` for all.
         serial: Option<u128>,
-        /// Revision of the principal's certificates; 0: none was ever listed or revoked.
+        /// Expected revision of the principal's certificates, which is 0 if none was ever listed or
+        /// revoked.
         expected: Option<Revision>,
     },
-    /// Lets whoever has an SSH key in as a person, or whoever has a program's secret in as that program. A key that is there
-    /// already gets this owner, name and end.
+    /// Registers a user's SSH key or an integration's API key. An existing key gets the new owner,
+    /// name and expiry.
     PutSshKey {
-        /// The principal who logs in with it.
+        /// The key's owner.
         principal: PrincipalId,
         /// The key.
         key: PublicKey,
-        /// Its name, chosen by its owner.
+        /// A name chosen by the owner.
         name: Label,
-        /// Until when it is good; none: until it is revoked.
+        /// The expiry time, or `None` if the key is valid until revoked.
         expires: Option<LogTime>,
     },
-    /// Revokes a key: nobody can use it from then on.
+    /// Revokes an SSH or API key.
     DeleteSshKey {
         /// The key.
         key: PublicKey,
     },
-    /// Lets a person choose a password, once.
+    /// Creates a single-use invitation to choose a password.
     Invite {
-        /// The person.
+        /// The invited user.
         principal: PrincipalId,
-        /// The hash of the invitation's secret: [`PublicKey::of_invitation`].
+        /// The hash of the invitation's secret. See [`PublicKey::of_invitation`].
         invitation: PublicKey,
-        /// From when on it is not good any more; after [`INVITATION_MAX`](crate::limits::INVITATION_MAX) at the latest.
+        /// The expiry time, clamped to [`INVITATION_MAX`](crate::limits::INVITATION_MAX) from now.
         expires: LogTime,
     },
-    /// Lets a person in by no password and no invitation any more.
+    /// Removes a user's password and invitations.
     DeletePassword {
-        /// The person.
+        /// The user.
         principal: PrincipalId,
     },
-    /// By a node: the OpenID provider lets a person in.
+    /// Stores an IdP assertion from the OpenID provider. Sent by a node.
     Vouch {
-        /// The person.
+        /// The user.
         principal: PrincipalId,
-        /// The roles of their groups.
+        /// The roles granted by the user's groups.
         roles: Roles,
-        /// Limits of some of these, at most one for each group.
+        /// Scopes for some of these roles, at most one per group.
         limits: Vec<RoleLimit>,
-        /// From when on the provider has to be asked again; after [`VOUCHER_MAX`](crate::limits::VOUCHER_MAX) at the latest.
+        /// The time at which the provider must be queried again, clamped to
+        /// [`VOUCHER_MAX`](crate::limits::VOUCHER_MAX) from now.
         until: LogTime,
     },
 }

@@ -1,4 +1,4 @@
-//! Everything that can be asked of the contact centre. There is no other way to change it.
+//! Commands, which are the only way to change the contact centre's state.
 
 mod agent;
 mod cluster;
@@ -36,57 +36,60 @@ use crate::ids::{PrincipalId, RequestId, Seq, SessionEpoch};
 use crate::text::Label;
 use crate::time::{LogTime, Millis};
 
-/// One command, by one of the parties.
+/// A command, grouped by area.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Command {
-    /// By the leader: time, gaps, checkpoints.
+    /// Log time, gaps and checkpoints. Sent by the leader.
     Cluster(ClusterCommand),
-    /// By front ends: what customers do.
+    /// Customer events. Sent by ingresses.
     Contact(ContactCommand),
-    /// By agents: what they do with a contact.
+    /// Contact handling. Sent by agents.
     Work(WorkCommand),
-    /// By agents, their nodes and supervisors: sessions and presence.
+    /// Sessions and presence. Sent by agents, their nodes and supervisors.
     Agent(AgentCommand),
-    /// By operators and the leader: cities and nodes.
+    /// Sites and nodes. Sent by operators and the leader.
     Site(SiteCommand),
-    /// By administrators and supervisors: configuration.
+    /// Configuration. Sent by administrators and supervisors.
     Config(ConfigCommand),
-    /// By administrators: certificates of people and machines.
+    /// Credentials of users and machines. Sent by administrators.
     Identity(IdentityCommand),
-    /// By operators and the leader: rehearsed failures.
+    /// Failure drills. Sent by operators and the leader.
     Drill(DrillCommand),
-    /// By people on duty and the leader: elevations and alarms.
+    /// Elevations and alarms. Sent by operations staff and the leader.
     Duty(DutyCommand),
 }
 
-/// Identifies an administrative request, so that a retry gets the first answer.
+/// The idempotency key of an administrative request. A retry gets the original reply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Request {
     /// Chosen at random by the client.
     pub id: RequestId,
-    /// Time at which the client first asked. Older than [`crate::limits::REQUEST_WINDOW`] is refused: the
-    /// first answer may be forgotten.
+    /// Time of the client's first attempt. A request older than [`crate::limits::REQUEST_WINDOW`]
+    /// is rejected because its original reply may have expired.
     pub issued_at: LogTime,
-    /// From a console: the elevation it is made under. It is refused when that is not the principal's,
-    /// or is over; 0 is none that ever was. None: from whoever needs none, such as a script. It means
-    /// nothing before version 2 of the rules.
+    /// The elevation under which a console makes the request, or `None` for a client that needs
+    /// none, such as a script.
+    ///
+    /// The request is rejected if the elevation has expired or is not the principal's; 0 is never
+    /// valid. Ignored below feature level 2.
     pub elevation: Option<Seq>,
 }
 
-/// A command with who asks, and, for administration, under which request and why.
+/// A command with its sender and, for administration, its request id and reason.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Submission {
-    /// The principal who asks, as the node authenticated them.
+    /// The sender, as authenticated by the node.
     pub principal: PrincipalId,
-    /// For what agents do with contacts: the session it comes from. The agent's old sessions are
-    /// refused; none: whoever speaks for the agent keeps them apart.
+    /// For work commands, the agent's session. A stale session is rejected. If `None`, the client
+    /// acting for the agent must keep sessions apart itself.
     pub session: Option<SessionEpoch>,
-    /// For administration: the request.
+    /// For administration, the idempotency key.
     pub request: Option<Request>,
-    /// For administration: why. Goes into the audit trail.
+    /// For administration, the reason to record in the audit log.
     pub reason: Option<Label>,
-    /// For administration: how whoever asks has come in, and from where, as the node that took it says. Goes into the audit
-    /// trail, and is no part of what tells a repeat from another request. It means nothing before version 4 of the rules.
+    /// For administration, the sender's authentication method and address as reported by the
+    /// receiving node, for the audit log. Not part of what identifies a retry, and ignored below
+    /// feature level 4.
     pub way: Option<Label>,
     /// For an event that an ingress reports late: how long before this command the event happened. Ignored below feature
     /// level 5.
@@ -99,7 +102,7 @@ pub struct Submission {
 }
 
 impl Submission {
-    /// A command without request id and reason.
+    /// Creates a submission without a request id or reason.
     pub fn new(principal: PrincipalId, command: Command) -> Self {
         Self {
             principal,

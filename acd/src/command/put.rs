@@ -1,45 +1,46 @@
-//! The command that creates or changes an object as a whole.
+//! The command that creates or updates a whole object.
 
 use super::{Command, ConfigCommand, SiteCommand};
 use crate::config::{Choice, Object};
 use crate::ids::Revision;
 
-/// Creates or changes an object with all its fields.
+/// Creates or updates an object with all its fields.
 ///
-/// Programs of two releases apply it in one cluster. One that does not know a field skips it when it reads the command. So
-/// the command says for which rules it is: while the cluster does not go by them, every program refuses it.
+/// Two releases may apply the command in one cluster, and the older one skips unknown fields. The
+/// command therefore states its feature level, and every node rejects it until the cluster reaches
+/// that level.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Put {
-    /// The version of the rules whose fields it sets. Fields that came later stay as they are.
+    /// The feature level whose fields the command sets. Newer fields are left unchanged.
     pub rules: u32,
     /// The object.
     pub object: Object,
-    /// Revision it replaces.
+    /// Expected revision, or `None` to skip the check.
     pub expected: Option<Revision>,
 }
 
 impl Put {
-    /// The first version of the rules that has this command.
+    /// The feature level that introduced this command.
     pub const SINCE: u32 = 4;
 
     /// The latest feature level that added a field to an object. Naming a later one would make clusters at this level reject
     /// commands that they can apply.
     const NEWEST_FIELDS: u32 = 4;
 
-    /// Sets all fields that this program knows, whatever revision is there.
+    /// Creates a command that sets all fields known to this binary, without a revision check.
     pub fn new(object: impl Into<Object>) -> Self {
         Self { rules: Self::NEWEST_FIELDS, object: object.into(), expected: None }
     }
 
-    /// For a cluster that goes by a version of the rules. If it does not have a field that is set here, it refuses the
-    /// command: nothing that somebody wants is left out in silence.
+    /// Adapts the command to a cluster at feature level `version`. If the object sets a newer
+    /// field, the cluster rejects the command instead of silently dropping the field.
     pub fn for_rules(self, version: u32) -> Self {
         Self { rules: self.rules.min(version).max(self.object.since()), ..self }
     }
 }
 
 impl Object {
-    /// The command that deletes it. None: settings stay.
+    /// Returns the command that deletes this object, or `None` for the settings.
     pub fn deletion(&self, expected: Option<Revision>) -> Option<Command> {
         use ConfigCommand as C;
         let command = match self {

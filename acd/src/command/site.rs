@@ -1,4 +1,4 @@
-//! Cities and nodes.
+//! Commands for sites and nodes.
 
 use crate::config::SiteConfig;
 use crate::ids::{NodeId, Revision, Seq, SiteId};
@@ -6,37 +6,37 @@ use crate::site::NodeRole;
 use crate::text::Address;
 use crate::time::Millis;
 
-/// Cities and nodes.
+/// A command that changes a site or a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SiteCommand {
-    /// Creates or changes a site.
+    /// Creates or updates a site.
     Put {
-        /// The whole configuration; its id says which site.
+        /// The site's configuration, including its id.
         config: SiteConfig,
-        /// Revision it replaces; 0: must not exist; none: whatever is there.
+        /// Expected revision: 0 if the site must not exist, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Deletes a site that nothing uses.
+    /// Deletes an unused site.
     Delete {
         /// The site to delete.
         site: SiteId,
-        /// Revision it must have; none: any.
+        /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Makes a node a member; its number is in the reply.
+    /// Adds a member. The reply contains its node id.
     AddNode {
-        /// The site it runs at.
+        /// The node's site.
         site: SiteId,
     },
-    /// A token by which one node may join. Its number is in the reply.
+    /// Issues a single-use join token. The reply contains its number.
     IssueToken {
         /// The first 16 bytes of the SHA-256 of its public key.
         hash: u128,
-        /// The site of the node; made when it joins, if it is not there then.
+        /// The node's site, which is created on joining if needed.
         site: SiteId,
-        /// Role that the node joins for.
+        /// The role with which the node joins.
         role: NodeRole,
-        /// For how long it is good.
+        /// How long the token is valid.
         ttl: Millis,
     },
     /// Issues a join token whose node replaces a member: it gets that member's site and role, and may use its address.
@@ -49,18 +49,18 @@ pub enum SiteCommand {
         /// How long the token is valid.
         ttl: Millis,
     },
-    /// Ends a token; one that was used is refused.
+    /// Revokes a join token. Rejected if the token was used.
     RevokeToken {
         /// Number of the token.
         token: Seq,
     },
-    /// A node joins by a token. The same key and disk get the same number again.
+    /// Redeems a join token. A retry with the same key and disk gets the same node id.
     RedeemToken {
-        /// The first 16 bytes of the SHA-256 of the public key.
+        /// The first 16 bytes of the SHA-256 of the token's public key.
         hash: u128,
         /// The first 16 bytes of the SHA-256 of the node's public key.
         key: u128,
-        /// Random number of its disk, new each time the disk is set up.
+        /// Random id of its disk, regenerated each time the disk is initialised.
         incarnation: u128,
         /// `host:port` at which other nodes reach it.
         address: Address,
@@ -69,110 +69,112 @@ pub enum SiteCommand {
     SetNodeRole {
         /// The member to change.
         node: NodeId,
-        /// Role from now on; Raft's membership follows.
+        /// The new role. The Raft membership follows.
         role: NodeRole,
-        /// Fewer voters than before will do.
+        /// Whether the number of voters may decrease.
         fewer: bool,
-        /// Revision of the members.
+        /// Expected membership revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Retires a node: it takes nobody in from now on, and is removed when it does not vote any
-    /// more.
+    /// Retires a node. It accepts no further sessions and is removed once it no longer votes.
     RetireNode {
         /// The member to retire.
         node: NodeId,
-        /// Fewer voters than before will do.
+        /// Whether the number of voters may decrease.
         fewer: bool,
-        /// Revision of the members.
+        /// Expected membership revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Takes the retirement of a node back that is still a member: it is meant to be what it was.
+    /// Cancels the retirement of a node that is still a member, restoring its role.
     KeepNode {
-        /// The member that stays.
+        /// The member to keep.
         node: NodeId,
-        /// Revision of the members.
+        /// Expected membership revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Others find a node at another address from now on; Raft's membership follows once the node answers there.
+    /// Changes a node's address. The Raft membership follows once the node responds there.
     MoveNode {
         /// The member that moves.
         node: NodeId,
         /// `host:port` at which other nodes and clients reach it.
         address: Address,
-        /// Revision of the members.
+        /// Expected membership revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// The leader has retired a node to the end. Its number is never used again.
+    /// Removes a fully retired node. Sent by the leader. The node id is never reused.
     RemoveNode {
         /// The member that was retired.
         node: NodeId,
     },
-    /// The leader has not heard of one node of a living site: its sessions and streams are gone.
+    /// Reports an unreachable node at a live site, which ends the node's sessions and streams.
     NodeLost {
-        /// The node that is silent.
+        /// The unreachable node.
         node: NodeId,
     },
-    /// The leader has not heard of any node of the site for a moment: no new offers there.
+    /// Reports that all nodes of a site have been briefly unreachable, which stops new offers
+    /// there.
     Suspect {
-        /// The site that is silent.
+        /// The unreachable site.
         site: SiteId,
     },
-    /// The leader has heard of it again before it was lost.
+    /// Reports that a suspect site responded before it was declared lost.
     Heard {
-        /// The site that was silent.
+        /// The site that was unreachable.
         site: SiteId,
     },
-    /// The leader has not heard of it for longer: its agents are unreachable.
+    /// Reports that a site has stayed unreachable, which makes its agents unreachable.
     Lost {
-        /// The site that is silent.
+        /// The unreachable site.
         site: SiteId,
     },
-    /// A lost site is back and caught up.
+    /// Reports that a lost site has returned and caught up.
     CaughtUp {
         /// The site that was lost.
         site: SiteId,
     },
-    /// An operator declares a site lost, and its telephones with it: customers whom a connector there was calling when it
-    /// was lost are called from another site. Since version 3 of the rules also for a site that is lost already.
+    /// Declares a site and its telephony lost. Sent by an operator.
+    ///
+    /// Callbacks that the site's connectors were placing move to another site. From feature level
+    /// 3, the site may already be lost.
     DeclareLost {
         /// The site to declare lost.
         site: SiteId,
-        /// Revision it must have; none: any.
+        /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Gives a site no new work and lets it finish.
+    /// Stops new work at a site and lets current work finish.
     Drain {
         /// The site to drain.
         site: SiteId,
-        /// Time from now until offers there are taken back.
+        /// Time from now until the site's open offers are withdrawn.
         deadline: Millis,
-        /// Time from now until the cordon is lifted by itself, if the site is well.
+        /// Time from now until the cordon lifts automatically, provided that the site is healthy.
         expiry: Millis,
-        /// At the deadline: calls and chats that wait at this site are called back instead.
+        /// Whether calls and chats waiting at the site become callbacks at the deadline.
         callback: bool,
-        /// At the deadline: conversations are cut.
+        /// Whether conversations are disconnected at the deadline.
         force: bool,
-        /// Revision it must have; none: any.
+        /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
-    /// Ends a drain before its time.
+    /// Cancels a drain.
     CancelDrain {
         /// The site that is being drained.
         site: SiteId,
-        /// Revision it must have; none: any.
+        /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
     /// Puts a drained or returning site back into service.
     Return {
-        /// The site that goes into service.
+        /// The site to return to service.
         site: SiteId,
-        /// Revision it must have; none: any.
+        /// Expected revision, or `None` to skip the check.
         expected: Option<Revision>,
     },
 }
 
 impl SiteCommand {
-    /// The site it is about, if it names one.
+    /// Returns the site that the command names, if any.
     pub fn subject(&self) -> Option<&SiteId> {
         match self {
             Self::Put { config, .. } => Some(&config.id),

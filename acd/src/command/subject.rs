@@ -1,4 +1,4 @@
-//! What commands are about.
+//! The target objects of commands.
 
 use core::fmt;
 
@@ -7,7 +7,7 @@ use crate::ids::{
     WebhookId,
 };
 
-/// The object that a command is about. Of several, it is the one that changes.
+/// The object that a command targets. If it names several, this is the one that changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Subject<'a> {
     /// A contact.
@@ -18,13 +18,13 @@ pub enum Subject<'a> {
     Queue(&'a QueueId),
     /// A site.
     Site(&'a SiteId),
-    /// Another object, by its id.
+    /// Any other object, by id.
     Other(&'a str),
-    /// Nothing that has an id.
+    /// No specific object.
     Centre,
 }
 
-/// The id, if there is one.
+/// Writes the id, or nothing if there is none.
 impl fmt::Display for Subject<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {

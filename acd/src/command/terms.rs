@@ -1,8 +1,8 @@
-//! One row for each command: its name, since which rules it exists, who may send it and how, what it is about, and what
-//! people with a limit may do with it.
+//! Per-command metadata: audit name, feature level, required roles, submission path, subject and
+//! scope handling.
 //!
-//! Versions, authorisation, limits, deadlines, the audit trail, the API of nodes and the command line read this table. The
-//! compiler asks for the row of a new command.
+//! Version checks, authorisation, scopes, deadlines, the audit log, the node API and the CLI all
+//! use this table. A new command does not compile without a row.
 
 use super::{
     AgentCommand, ClusterCommand, Command, ConfigCommand, ContactCommand, DrillCommand,
@@ -15,56 +15,56 @@ use crate::roles::Role::{
 use crate::roles::{FOR_CUSTOMERS, FOR_WORK, Roles};
 use crate::time::Millis;
 
-/// What holds for a command, whoever sends it.
+/// The metadata of a command, independent of its sender.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Terms<'a> {
-    /// Its name in the audit trail, where it is whatever comes of it: that on the command line, if it is there. None: it is
-    /// no administration, and not in the audit trail.
+    /// The command's name in the audit log, which matches the CLI command if there is one. `None`
+    /// if the command is not administrative and so not audited.
     pub name: Option<&'static str>,
-    /// The version of the rules since which it exists. Before that it is to everybody what it is to a
-    /// program that cannot read it: refused, without any trace.
+    /// The feature level that introduced the command. Below this level, all nodes reject it without
+    /// a trace, as if it were unknown.
     pub since: u32,
-    /// The roles of which one is enough. Who may act on *whose* contact or session is checked where the
-    /// contact or session is known.
+    /// The roles that permit the command; any one suffices. Ownership of a contact or session is
+    /// checked by the handler.
     pub roles: Roles,
-    /// What people and programs with a limit may do with it.
+    /// How the command applies to principals with a scope.
     pub limit: Limit,
-    /// Who puts it into the log.
+    /// How the command may be submitted.
     pub sent_by: SentBy,
-    /// The object that it is about.
+    /// The object that the command targets.
     pub subject: Subject<'a>,
-    /// Whether it brings new work, which is refused first when too many commands wait.
+    /// Whether the command creates new work, which is rejected first under backpressure.
     pub is_arrival: bool,
-    /// Whether it moves log time. It must then be the first of its entry.
+    /// Whether the command advances log time, in which case it must be the first of its entry.
     pub moves_time: bool,
-    /// Whether a request that names an elevation ([`crate::elevation`]) needs a good one for it.
+    /// Whether an elevation ([`crate::elevation`]) named by the request must be valid.
     pub takes_elevation: bool,
 }
 
-/// What a command does for somebody who has the role for it, but a limit ([`crate::scope`]).
+/// How a command applies to a principal that has the required role and a scope ([`crate::scope`]).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Limit {
-    /// It is about their own contacts, sessions or person.
+    /// Always allowed, because it concerns the principal's own contacts, sessions or account.
     Own,
-    /// They may use it for what is within their limit.
+    /// Allowed for objects within the scope.
     Within,
-    /// It is felt in the whole centre: it is refused.
+    /// Rejected, because it affects the whole centre.
     Whole,
 }
 
-/// Who puts a command into the log. Others are told so in the words that come with it.
+/// How a command may be submitted. The string is the error message for any other path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SentBy {
-    /// Clients, over the stream of commands or by the method for its kind.
+    /// By clients, over the command stream or through its RPC method.
     Clients,
-    /// Clients, but not over the stream of commands: the method for its kind checks more than the state knows.
+    /// By clients, but only through its RPC method, which performs checks that the state cannot.
     Method(&'static str),
-    /// Nodes, on their own account or for a client that calls another method.
+    /// By nodes, on their own behalf or for a client that calls another method.
     Nodes(&'static str),
 }
 
 impl SentBy {
-    /// Why the stream of commands does not take it. None: it does.
+    /// Returns why the command stream rejects the command, or `None` if it accepts it.
     pub fn not_streamed(self) -> Option<&'static str> {
         match self {
             Self::Clients => None,
@@ -80,7 +80,8 @@ const BY_ISLANDS: &str = "islands begin by Islands.Begin, and end by Islands.End
 const HEARD: &str = "what is heard of sites and nodes only the leader reports";
 const IS_WRONG: &str = "what is wrong only the leader reports";
 
-/// What front ends, agents, gateways and nodes report and do, in great numbers.
+/// Returns the metadata of a high-volume, unaudited command from an ingress, agent, gateway or
+/// node.
 fn work<'a>(since: u32, roles: Roles) -> Terms<'a> {
     Terms {
         name: None,
@@ -95,23 +96,23 @@ fn work<'a>(since: u32, roles: Roles) -> Terms<'a> {
     }
 }
 
-/// What only the leader and other nodes report.
+/// Returns the metadata of a command that only nodes may submit.
 fn reported<'a>(since: u32, why: &'static str) -> Terms<'a> {
     Terms { limit: Limit::Whole, sent_by: SentBy::Nodes(why), ..work(since, Roles::of(&[Node])) }
 }
 
-/// Administration of the whole centre.
+/// Returns the metadata of an administrative command that affects the whole centre.
 fn administration<'a>(name: &'static str, since: u32, roles: &[Role]) -> Terms<'a> {
     Terms { name: Some(name), limit: Limit::Whole, ..work(since, Roles::of(roles)) }
 }
 
-/// Administration that people with a limit may use within it.
+/// Returns the metadata of an administrative command that is allowed within a scope.
 fn steering<'a>(name: &'static str, since: u32, roles: &[Role]) -> Terms<'a> {
     Terms { limit: Limit::Within, ..administration(name, since, roles) }
 }
 
 impl<'a> Terms<'a> {
-    /// Whether it is in the audit trail, whatever comes of it.
+    /// Returns whether the command is administrative, and so audited regardless of its outcome.
     pub fn is_administration(&self) -> bool {
         self.name.is_some()
     }
@@ -134,7 +135,7 @@ impl<'a> Terms<'a> {
 }
 
 impl Command {
-    /// Its row.
+    /// Returns the command's metadata.
     pub fn terms(&self) -> Terms<'_> {
         match self {
             Self::Cluster(command) => of_cluster(command),
@@ -149,7 +150,7 @@ impl Command {
         }
     }
 
-    /// The version of the rules since which it exists.
+    /// Returns the feature level that introduced the command.
     pub fn since(&self) -> u32 {
         self.terms().since
     }
@@ -161,9 +162,9 @@ fn of_cluster(command: &ClusterCommand) -> Terms<'_> {
         C::Tick | C::Checkpoint { .. } => reported(1, ONLY_LEADER),
         C::TermStarted { .. } => reported(1, ONLY_LEADER).moving_time(),
         C::ExtendCalendar { .. } | C::ExtendDays { .. } => reported(3, ONLY_LEADER),
-        // Newer than version 1, and accepted always: a cluster begins anew with one node, whose program
-        // knows it. Whatever rules it had, it goes by those since which this exists afterwards, so that no
-        // program joins that cannot read it.
+        // `Recovered` is newer than level 1 but always accepted, because recovery starts from one
+        // node whose binary knows it. The cluster then moves to at least the level that introduced
+        // it, so that no binary that cannot read it joins.
         C::Init { .. } => administration("init", 1, &[Node]).by_nodes(BEGINS_OFFLINE),
         C::Recovered { .. } => administration("recover", 1, &[Node]).by_nodes(BEGINS_OFFLINE),
         C::SetTime { .. } => {
@@ -190,7 +191,7 @@ fn of_cluster(command: &ClusterCommand) -> Terms<'_> {
             terms.by_nodes(BY_ISLANDS).about(site)
         }
         C::Adopt { .. } => reported(4, "the node of an island hands it back"),
-        // A node that begins anew from a backup does it, too.
+        // Also submitted by a node that restores a backup.
         C::Erase { .. } => administration("customer erase", 3, &[Admin, Node])
             .by_nodes("customers are erased by Administration.EraseCustomer"),
     }
@@ -216,7 +217,7 @@ fn of_contact(command: &ContactCommand) -> Terms<'_> {
         C::Move { contact, .. } => steering("contact move", 1, &[Supervisor]).about(contact),
         C::Remove { contact } => steering("contact remove", 1, &[Supervisor]).about(contact),
         C::Overhear { contact, .. } => steering("agent listen", 3, &[Supervisor]).about(contact),
-        // Only a node finds the recording of a contact.
+        // Only a node can look up a contact's recording.
         C::PlayRecording { contact, .. } => steering("recording play", 3, &[Listener])
             .by_nodes("recordings are played by Administration.PlayRecording")
             .about(contact),
@@ -226,7 +227,7 @@ fn of_contact(command: &ContactCommand) -> Terms<'_> {
 fn of_work(command: &WorkCommand) -> Terms<'_> {
     use WorkCommand as W;
     let since = match command {
-        // An older program cannot read the number.
+        // Older binaries cannot decode a number as the target.
         W::Transfer { to: TransferTarget::Number(_), .. }
         | W::Consult { to: TransferTarget::Number(_), .. }
         | W::Conference { .. }
@@ -266,7 +267,8 @@ fn of_agent(command: &AgentCommand) -> Terms<'_> {
     }
 }
 
-/// What is drained, tried out or lost in one city is felt in all queues.
+/// Returns the metadata of a site command. These affect all queues, so none is allowed within a
+/// scope.
 fn of_site(command: &SiteCommand) -> Terms<'_> {
     use SiteCommand as S;
     match command {
@@ -295,8 +297,8 @@ fn of_site(command: &SiteCommand) -> Terms<'_> {
     }
 }
 
-/// Supervisors close their queues, and move their agents to them and away. All else that is configured is
-/// everybody's.
+/// Returns the metadata of a configuration command. Scoped supervisors may close their queues and
+/// move their agents; all other configuration is centre-wide.
 fn of_config(command: &ConfigCommand) -> Terms<'_> {
     use ConfigCommand as C;
     let steering = |name, roles| steering(name, 1, roles);
@@ -342,7 +344,7 @@ fn of_config(command: &ConfigCommand) -> Terms<'_> {
             administration(name, put.rules.max(Put::SINCE), roles).about(subject)
         }
         C::PutCard { queue, rules, .. } => {
-            // What gateways and pages say of customers leaves the contact centre.
+            // A CRM integration sends customer data outside the contact centre.
             let role = if *rules == CardRules::default() { Supervisor } else { Admin };
             third("queue card", role).about(queue)
         }
@@ -376,7 +378,7 @@ fn of_config(command: &ConfigCommand) -> Terms<'_> {
     }
 }
 
-/// The version of the rules that has all these roles: an older program cannot read them.
+/// Returns the lowest feature level that has all of these roles. Older binaries cannot decode them.
 fn since_roles(roles: impl IntoIterator<Item = Roles>) -> u32 {
     let since = roles.into_iter().map(|roles| match roles {
         roles if roles.contains(Wallboard) => 4,
@@ -415,7 +417,8 @@ fn of_identity(command: &IdentityCommand) -> Terms<'_> {
         I::DeleteSshKey { key } => ("identity ssh-key revoke", 3, Subject::Other(key.as_str())),
         I::Invite { principal, .. } => ("identity invite", 3, principal.into()),
         I::DeletePassword { principal } => ("identity delete-password", 3, principal.into()),
-        // Several a minute and person. The sign-in is recorded. A gateway cannot say what the provider says.
+        // Not audited: there are several per user per minute, and the sign-in is audited. Only
+        // nodes may report the provider's response, not gateways.
         I::Vouch { roles, limits, .. } => {
             let all = limits.iter().map(|limit| limit.roles).chain([*roles]);
             let why = "only nodes tell for whom the OpenID provider vouches";
@@ -450,7 +453,7 @@ fn of_duty(command: &DutyCommand) -> Terms<'_> {
     let terms = match command {
         D::Elevate { .. } => for_oneself(on_duty("elevate")),
         D::StepDown { .. } => for_oneself(on_duty("step down")),
-        // Whoever shelves an alarm hides it from all.
+        // Shelving hides an alarm from all users, so these are centre-wide.
         D::AcknowledgeAlarm { alarm } => on_duty("alarm acknowledge").about(alarm),
         D::ShelveAlarm { alarm, duration: Millis::ZERO } => on_duty("alarm unshelve").about(alarm),
         D::ShelveAlarm { alarm, .. } => on_duty("alarm shelve").about(alarm),
@@ -490,6 +493,7 @@ fn of_duty(command: &DutyCommand) -> Terms<'_> {
                 .by_nodes("nodes tell who reads what")
         }
     };
-    // An elevation is how one comes on duty. To say that one knows hides nothing from the others; to shelve does.
+    // Only shelving needs an elevation, because it hides an alarm from others. Acknowledging does
+    // not, and neither does elevating.
     Terms { takes_elevation: matches!(command, D::ShelveAlarm { .. }), ..terms }
 }

@@ -1,4 +1,4 @@
-//! Commands of agents for a contact. Each carries the token of the offer it came by.
+//! Agent commands for a contact. Each carries the contact's offer token as a fencing token.
 
 use crate::config::PhoneNumber;
 use crate::ids::{AgentId, ContactId, OfferToken, QueueId};
@@ -8,25 +8,25 @@ use crate::time::LogTime;
 /// Target of a transfer or a consultation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum TransferTarget {
-    /// To another queue.
+    /// A queue.
     Queue(QueueId),
-    /// To an agent, who is waited for as a preferred agent is; the contact waits in its queue.
+    /// An agent. The contact waits in its queue with this agent as its preferred agent.
     Agent(AgentId),
-    /// To a number outside: the contact ends here. Only calls are passed on to one, and nobody there is consulted.
+    /// An external number. Only for calls; a transfer to it ends the contact.
     Number(PhoneNumber),
 }
 
-/// Commands of agents for a contact that they are offered or have.
+/// An agent's command for a contact that the agent has or is being offered.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum WorkCommand {
-    /// Takes the offer.
+    /// Accepts the offer.
     Accept {
         /// The contact that is offered.
         contact: ContactId,
-        /// The offer to take.
+        /// The offer to accept.
         token: OfferToken,
     },
-    /// Does not take the offer.
+    /// Declines the offer.
     Decline {
         /// The contact that is offered.
         contact: ContactId,
@@ -37,131 +37,131 @@ pub enum WorkCommand {
     Hold {
         /// The contact in conversation.
         contact: ContactId,
-        /// The offer it came by.
+        /// The contact's offer token.
         token: OfferToken,
     },
     /// Takes the customer off hold.
     Retrieve {
         /// The contact on hold.
         contact: ContactId,
-        /// The offer it came by.
+        /// The contact's offer token.
         token: OfferToken,
     },
-    /// Ends the conversation; wrap-up starts, if the queue has it.
+    /// Ends the conversation and starts wrap-up, if the queue has any.
     End {
         /// The contact in conversation.
         contact: ContactId,
-        /// The offer it came by.
+        /// The contact's offer token.
         token: OfferToken,
     },
-    /// Ends conversation and wrap-up.
+    /// Ends both the conversation and wrap-up.
     Complete {
         /// The contact in conversation or wrap-up.
         contact: ContactId,
-        /// The offer it came by.
+        /// The contact's offer token.
         token: OfferToken,
-        /// Subject of the conversation; none: as set before.
+        /// The disposition code, or `None` to keep the current one.
         disposition: Option<Label>,
-        /// Whether the customer was helped; none: what was set before.
+        /// Whether the issue was resolved, or `None` to keep the current value.
         resolved: Option<bool>,
     },
-    /// Notes what it was about, during the conversation or wrap-up.
+    /// Sets the disposition during the conversation or wrap-up.
     SetDisposition {
         /// The contact in conversation or wrap-up.
         contact: ContactId,
-        /// The offer it came by.
+        /// The contact's offer token.
         token: OfferToken,
-        /// Subject of the conversation.
+        /// The disposition code.
         disposition: Label,
-        /// Whether the customer was helped.
+        /// Whether the customer's issue was resolved.
         resolved: bool,
     },
-    /// Passes the customer on; arrival is kept, steps start anew. A colleague who is being consulted there
-    /// takes the customer over at once.
+    /// Transfers the contact. It keeps its arrival time, and routing steps restart. If the target
+    /// is being consulted, that colleague takes over immediately.
     Transfer {
         /// The contact in conversation.
         contact: ContactId,
-        /// The offer it came by.
+        /// The contact's offer token.
         token: OfferToken,
-        /// The queue, agent or number it goes to.
+        /// The destination queue, agent or number.
         to: TransferTarget,
     },
-    /// Asks a colleague, or somebody outside: a second contact, linked to this one.
+    /// Consults a colleague or an external party through a second, linked contact.
     Consult {
         /// The contact in conversation.
         contact: ContactId,
-        /// The offer it came by.
+        /// The contact's offer token.
         token: OfferToken,
-        /// The id of the second contact.
+        /// The id for the consultation's contact.
         consult: ContactId,
-        /// The queue, agent or number to ask.
+        /// The queue, agent or number to consult.
         to: TransferTarget,
     },
-    /// Lets customer, agent and a colleague who is being consulted talk together. Whoever ends their own part leaves,
-    /// and the others talk on.
+    /// Starts a conference of the customer, the agent and a consulted colleague. When one agent
+    /// leaves, the other parties continue.
     Conference {
         /// The contact in conversation.
         contact: ContactId,
-        /// The offer it came by.
+        /// The contact's offer token.
         token: OfferToken,
-        /// The second contact, by which the colleague is asked.
+        /// The consultation's contact.
         consult: ContactId,
     },
-    /// Lets nobody hear the agent, or lets them hear again. Ends with hold, transfer and conversation.
+    /// Mutes or unmutes the agent. Muting ends on hold, on transfer and with the conversation.
     Mute {
         /// The contact in conversation.
         contact: ContactId,
-        /// The offer it came by.
+        /// The contact's offer token.
         token: OfferToken,
-        /// Whether nobody hears the agent from now on.
+        /// Whether the agent is muted.
         muted: bool,
     },
-    /// Has the conversation recorded, if its queue allows it, or pauses that. A pause ends with a transfer.
+    /// Starts or pauses recording, if the queue allows it. A pause ends on transfer.
     Record {
-        /// The contact in conversation, a call.
+        /// The call in progress.
         contact: ContactId,
-        /// The offer it came by.
+        /// The contact's offer token.
         token: OfferToken,
-        /// Whether it is recorded from now on.
+        /// Whether to record.
         on: bool,
     },
-    /// Writes notes, during the conversation or wrap-up, for whoever has the contact next and for its
-    /// record. They take the place of earlier ones.
+    /// Replaces the notes during the conversation or wrap-up. They are shown to the next agent and
+    /// stored in the record.
     SetNotes {
         /// The contact in conversation or wrap-up.
         contact: ContactId,
-        /// The offer it came by.
+        /// The contact's offer token.
         token: OfferToken,
-        /// The notes; empty: none any more.
+        /// The new notes. An empty text clears them.
         notes: Notes,
     },
-    /// Promises the customer a call: a callback of its own, which waits until that time in the same queue, for this
-    /// agent first.
+    /// Schedules a callback as a separate contact in the same queue, with this agent as its
+    /// preferred agent.
     CallBackAt {
-        /// The contact in conversation or wrap-up, a call.
+        /// The call in conversation or wrap-up.
         contact: ContactId,
-        /// The offer it came by.
+        /// The contact's offer token.
         token: OfferToken,
         /// The id of the callback.
         callback: ContactId,
         /// The time of the call.
         at: LogTime,
-        /// The number to call; none: that of the contact.
+        /// The number to call, or `None` for the contact's number.
         number: Option<PhoneNumber>,
     },
-    /// Ends a question that the agent has asked, or takes it back if nobody has answered it yet.
+    /// Ends the agent's consultation, or withdraws it if it is still unanswered.
     EndConsult {
-        /// The contact that it is about.
+        /// The customer's contact.
         contact: ContactId,
-        /// The offer it came by.
+        /// The contact's offer token.
         token: OfferToken,
-        /// The second contact, by which somebody is asked.
+        /// The consultation's contact.
         consult: ContactId,
     },
 }
 
 impl WorkCommand {
-    /// The contact and the offer it is about.
+    /// Returns the contact and offer token that the command targets.
     pub fn subject(&self) -> (&ContactId, OfferToken) {
         match self {
             Self::Accept { contact, token }

@@ -8,42 +8,42 @@ use crate::limits;
 use crate::rejection::Rejection;
 use crate::text::Label;
 
-/// Level of a skill: 1–10, 10 is best.
+/// Proficiency in a skill, from 1 to 10 (best).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct SkillLevel(u8);
 
 impl SkillLevel {
-    /// 1–10; anything else is [`Rejection::OutOfRange`].
+    /// Creates a level. Returns [`Rejection::OutOfRange`] unless it is from 1 to 10.
     pub fn new(level: u32) -> Result<Self, Rejection> {
         in_range("skill level", level, 1, 10).map(Self)
     }
 
-    /// The level as a number.
+    /// Returns the level as a number.
     pub fn get(self) -> u8 {
         self.0
     }
 }
 
-/// In which order an agent should be used for a queue, and a queue for an agent: 1–10, 1 first.
+/// The routing preference between an agent and a queue, from 1 (first) to 10.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Grade(u8);
 
 impl Grade {
-    /// Used for an agent who was named and does not serve the queue.
+    /// The grade of a preferred agent who does not serve the queue.
     pub const NAMED: Self = Self(11);
 
-    /// 1–10; anything else is [`Rejection::OutOfRange`].
+    /// Creates a grade. Returns [`Rejection::OutOfRange`] unless it is from 1 to 10.
     pub fn new(grade: u32) -> Result<Self, Rejection> {
         in_range("grade", grade, 1, 10).map(Self)
     }
 
-    /// The grade as a number.
+    /// Returns the grade as a number.
     pub fn get(self) -> u8 {
         self.0
     }
 }
 
-/// A small number within bounds.
+/// Converts `value` to `u8`, rejecting it unless it is within `min..=max`.
 pub(crate) fn in_range(
     what: &'static str,
     value: u32,
@@ -61,26 +61,28 @@ pub(crate) fn in_range(
     }
 }
 
-/// A queue an agent serves.
+/// An agent's assignment to a queue.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Assignment {
     /// The queue that is served.
     pub queue: QueueId,
-    /// In which order.
+    /// The routing preference.
     pub grade: Grade,
 }
 
-/// Number of contacts an agent may have at once, and which of them may interrupt which.
+/// An agent's limits on concurrent contacts, and which media may interrupt which.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Capacity {
-    /// The most contacts of each medium at once; 0: none of that medium.
+    /// The maximum number of concurrent contacts per medium. 0 disables the medium.
     pub max: [u8; Medium::COUNT],
-    /// For each medium, which other media may be offered while a contact of it is being handled.
+    /// For each medium, the other media that may be offered while a contact of that medium is being
+    /// handled.
     pub interruptible_by: [Media; Medium::COUNT],
 }
 
 impl Default for Capacity {
-    /// Voice 1, chat 3, e-mail 5, message 3; a call or a chat may interrupt e-mail and messages.
+    /// Returns limits of 1 call, 3 chats, 5 e-mails and 3 messages. Calls and chats may interrupt
+    /// e-mails and messages.
     fn default() -> Self {
         let live = Media::of(&[Medium::Voice, Medium::Chat]);
         Self {
@@ -96,7 +98,7 @@ impl Default for Capacity {
 }
 
 impl Capacity {
-    /// Whether one more contact of `medium` may be given to an agent who has `load` already.
+    /// Returns whether an agent with `load` may take another contact of `medium`.
     pub fn allows(&self, medium: Medium, load: &[u8; Medium::COUNT]) -> bool {
         load[medium.index()] < self.max[medium.index()]
             && Medium::ALL.into_iter().all(|busy| {
@@ -110,36 +112,35 @@ impl Capacity {
 /// Roster entry of an agent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AgentConfig {
-    /// The id; also the principal the agent logs in as.
+    /// The agent's id, which is also the principal that the agent logs in as.
     pub id: AgentId,
-    /// The name people see.
+    /// The display name.
     pub name: Label,
-    /// The site the agent belongs to in reports. Where the agent works is the site of the
-    /// session's node.
+    /// The agent's site in reports. The agent works at the site of the session's node.
     pub home_site: SiteId,
-    /// Skills, by id, each once.
+    /// Skills, sorted by id and without duplicates.
     pub skills: Vec<(SkillId, SkillLevel)>,
-    /// Queues served, by id, each once.
+    /// Queues served, sorted by id and without duplicates.
     pub queues: Vec<Assignment>,
-    /// Contacts the agent may have at once.
+    /// Limits on concurrent contacts.
     pub capacity: Capacity,
 }
 
 impl AgentConfig {
-    /// An agent without skills and queues, with the default capacity.
+    /// Creates an entry with no skills or queues and the default capacity.
     pub fn new(id: AgentId, name: Label, home_site: SiteId) -> Self {
         let (skills, queues, capacity) = (Vec::new(), Vec::new(), Capacity::default());
         Self { id, name, home_site, skills, queues, capacity }
     }
 
-    /// Brings lists into their one order and checks limits that need no other object.
+    /// Sorts the lists and checks the limits that do not depend on other objects.
     pub fn normalise(mut self) -> Result<Self, Rejection> {
         if self.id.as_str().starts_with("node-") {
             return Err(Rejection::ReservedName { name: self.id.as_str().into() });
         }
         self.skills.sort();
         self.queues.sort();
-        // Each of a hundred thousand agents keeps these lists.
+        // Saves memory across up to 100,000 agents.
         self.skills.shrink_to_fit();
         self.queues.shrink_to_fit();
         limit("skills of an agent", self.skills.len(), limits::SKILLS_PER_AGENT_MAX)?;
@@ -154,11 +155,11 @@ impl AgentConfig {
     }
 }
 
-/// Brings the teams of an agent into their one order.
+/// Sorts and validates an agent's teams.
 ///
 /// # Errors
 ///
-/// There are too many, or one is named twice.
+/// Fails if there are too many teams or a duplicate.
 pub fn normalise_teams(mut teams: Vec<TeamId>) -> Result<Vec<TeamId>, Rejection> {
     limit("teams of an agent", teams.len(), limits::TEAMS_PER_AGENT_MAX)?;
     teams.sort();
@@ -167,12 +168,12 @@ pub fn normalise_teams(mut teams: Vec<TeamId>) -> Result<Vec<TeamId>, Rejection>
     Ok(teams)
 }
 
-/// Refuses more than `max` of something.
+/// Rejects a `count` above `max`.
 pub(crate) fn limit(what: &'static str, count: usize, max: usize) -> Result<(), Rejection> {
     if count > max { Err(Rejection::LimitReached { what, max: max as u64 }) } else { Ok(()) }
 }
 
-/// Refuses a sorted list that names something twice.
+/// Rejects duplicates in a sorted list.
 pub(crate) fn unique<'a>(
     what: &'static str,
     sorted: impl Iterator<Item = &'a str>,
@@ -192,7 +193,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn by_default_a_call_may_interrupt_mail_but_not_a_chat() {
+    fn by_default_calls_interrupt_email_but_not_chat() {
         let c = Capacity::default();
         assert!(c.allows(Medium::Voice, &[0, 0, 5, 0]));
         assert!(!c.allows(Medium::Voice, &[0, 1, 0, 0]));

@@ -1,5 +1,5 @@
-//! Opening hours, compiled to UTC before they come here: time zone data may differ between
-//! nodes, a list of intervals cannot.
+//! Opening hours as UTC intervals. They are compiled before submission because time zone data may
+//! differ between nodes.
 
 use alloc::vec::Vec;
 
@@ -10,12 +10,12 @@ use crate::rejection::Rejection;
 use crate::text::Label;
 use crate::time::LogTime;
 
-/// From `start` up to, not including, `end`.
+/// A half-open time interval, `start..end`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Interval {
-    /// First open instant.
+    /// The start, inclusive.
     pub start: LogTime,
-    /// First instant after.
+    /// The end, exclusive.
     pub end: LogTime,
 }
 
@@ -24,12 +24,12 @@ pub struct Interval {
 pub struct Calendar {
     /// Id that queues refer to.
     pub id: CalendarId,
-    /// The name people see.
+    /// The display name.
     pub name: Label,
     /// Open intervals, in order, without overlaps.
     pub open: Vec<Interval>,
-    /// Up to when the list is complete (the proposer compiles 400 days ahead). After that the
-    /// queue counts as open, and an alarm has been raised long before.
+    /// The time up to which the list is complete; the proposer compiles 400 days ahead. After this
+    /// time the queue counts as open. An alarm is raised well in advance.
     pub covers_until: LogTime,
 }
 
@@ -47,7 +47,7 @@ impl Calendar {
         Ok(self)
     }
 
-    /// Whether it is open at `now`.
+    /// Returns whether the calendar is open at `now`.
     pub fn is_open(&self, now: LogTime) -> bool {
         if now >= self.covers_until {
             return true;
@@ -56,19 +56,19 @@ impl Calendar {
         after > 0 && now < self.open[after - 1].end
     }
 
-    /// Whether it is open when another one is, from now on and as far as both reach.
+    /// Returns whether both calendars have the same hours from `now` until either runs out.
     pub fn agrees_with(&self, other: &Self, now: LogTime) -> bool {
         let until = self.covers_until.min(other.covers_until);
         self.hours_between(now, until).eq(other.hours_between(now, until))
     }
 
-    /// The hours between two instants.
+    /// Iterates over the open intervals, clipped to `from..until`.
     pub fn hours_between(&self, from: LogTime, until: LogTime) -> impl Iterator<Item = Interval> {
         let clip = move |i: &Interval| Interval { start: i.start.max(from), end: i.end.min(until) };
         self.open.iter().map(clip).filter(|i| i.start < i.end)
     }
 
-    /// The first instant from this one on at which it is open.
+    /// Returns the earliest open instant at or after `from`.
     pub fn opens(&self, from: LogTime) -> LogTime {
         if self.is_open(from) {
             return from;
@@ -77,12 +77,13 @@ impl Calendar {
         next.map_or(self.covers_until, |next| next.start.min(self.covers_until))
     }
 
-    /// The end of the hours that an instant is in; none: it is closed then, or nobody knows of an end.
+    /// Returns the end of the open period that contains `from`, or `None` if the calendar is closed
+    /// then or the end is unknown.
     pub fn closes(&self, from: LogTime) -> Option<LogTime> {
         let after = self.open.partition_point(|i| i.start <= from);
         let now = self.open.get(after.checked_sub(1)?).filter(|now| from < now.end)?;
         let mut end = now.end;
-        // Hours that touch are one.
+        // Merge adjacent intervals.
         for next in &self.open[after..] {
             if next.start != end {
                 break;

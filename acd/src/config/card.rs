@@ -1,4 +1,5 @@
-//! What agents see of the customers of a queue, and what a CRM adds: a page, and an answer before they wait.
+//! Screen pop configuration: the CRM page shown to agents, the CRM lookup before enqueueing, and
+//! the visibility of earlier contacts.
 
 use alloc::borrow::ToOwned;
 use alloc::string::String;
@@ -16,51 +17,51 @@ use crate::rejection::Rejection;
 use crate::text::Attributes;
 use crate::time::Millis;
 
-/// The agents who see the earlier contacts of a queue, with their notes, on the card of a customer.
+/// Which agents see a queue's earlier contacts and their notes in a customer's screen pop.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum PastFor {
-    /// Those who serve the queue.
+    /// Agents who serve the queue.
     #[default]
     Queue,
-    /// All.
+    /// All agents.
     Everybody,
-    /// None.
+    /// No agents.
     Nobody,
 }
 
-/// The page and the answers that a CRM has for the customers of a queue.
+/// A queue's CRM integration: screen pop and customer lookup.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct CardRules {
-    /// The page that agents see; none: there is none.
+    /// The page shown to agents, if any.
     pub page: Option<CardPage>,
-    /// The server that is asked before a contact waits, if any.
+    /// The lookup performed before a contact is enqueued, if any.
     pub look_up: Option<LookUp>,
 }
 
-/// A page about a customer.
+/// A CRM page about a customer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CardPage {
-    /// Its URL.
+    /// The URL template.
     pub url: CardUrl,
-    /// Whether it is shown in a frame, besides the link.
+    /// Whether the page is embedded in a frame, in addition to the link.
     pub framed: bool,
-    /// Whether only agents open it, by the link. Otherwise it opens by itself.
+    /// Whether agents open the page manually. Otherwise it opens automatically.
     pub by_hand: bool,
 }
 
-/// A question about a customer, which gateways send when a contact arrives.
+/// A CRM lookup that gateways perform when a contact arrives.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LookUp {
-    /// The URL that takes it.
+    /// The lookup endpoint.
     pub url: WebUrl,
-    /// Time limit for the answer, at most [`limits::LOOK_UP_WITHIN_MAX`].
+    /// The response timeout, at most [`limits::LOOK_UP_WITHIN_MAX`].
     pub within: Millis,
-    /// Addresses in private networks that may be asked. Only they may be asked over plain HTTP.
+    /// Allowed private network addresses. Only these may be queried over plain HTTP.
     pub addresses: Vec<IpAddr>,
 }
 
 impl CardRules {
-    /// Brings lists into their one order and checks limits.
+    /// Sorts the lists and checks limits.
     pub fn normalise(mut self) -> Result<Self, Rejection> {
         let Some(LookUp { url, within, addresses }) = &mut self.look_up else { return Ok(self) };
         let (value, min, max) = (within.0, 1, limits::LOOK_UP_WITHIN_MAX.0);
@@ -89,29 +90,31 @@ impl CardRules {
     }
 }
 
-/// The URL of a server that has a name or an IPv4 address. Cloning is cheap.
+/// A URL whose host is a name or an IPv4 address. Cloning is cheap.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WebUrl(EcoString);
 
 impl WebUrl {
-    /// Parses a URL; anything else is [`Rejection::InvalidConfig`].
+    /// Parses a URL. Returns [`Rejection::InvalidConfig`] if it is invalid.
     pub fn new(text: &str) -> Result<Self, Rejection> {
         check_length(text)?;
         check_url(text)?;
         Ok(Self(EcoString::from(text)))
     }
 
-    /// The URL as it was written.
+    /// Returns the URL as written.
     pub fn as_str(&self) -> &str {
         &self.0
     }
 
-    /// Its server alone. What stands behind that is a secret of many services: whoever knows it may use them.
+    /// Returns only the origin. For many services the rest of the URL is a secret that grants
+    /// access.
     pub fn server(&self) -> Self {
         Self(EcoString::from(origin(&self.0)))
     }
 
-    /// Its server, and 16 bits of a hash of the rest: enough to see that the rest has changed, and too few to find it by trying.
+    /// Returns the origin with a 16-bit hash of the rest, which shows that the rest changed but is
+    /// too short to recover it by brute force.
     pub fn veiled(&self) -> Self {
         let server = origin(&self.0);
         match &self.0[server.len()..] {
@@ -125,14 +128,16 @@ impl WebUrl {
     }
 }
 
-/// The URL of a page about a customer, with names of attributes in braces: `/search?phone={from}`. `{contact}` is the id of
-/// the contact. It is `https`, or `http` on the agent's own machine. Cloning is cheap.
+/// A screen pop URL template with attribute names in braces, such as `/search?phone={from}`.
+///
+/// `{contact}` is the contact id. The scheme is `https`, or `http` for the agent's own machine.
+/// Cloning is cheap.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CardUrl(EcoString);
 
 impl CardUrl {
-    /// Parses a URL with names in braces, which stand behind the server; anything else is
-    /// [`Rejection::InvalidConfig`].
+    /// Parses a URL template. Returns [`Rejection::InvalidConfig`] if it is invalid or has a
+    /// placeholder in its origin.
     pub fn new(text: &str) -> Result<Self, Rejection> {
         check_length(text)?;
         let is_name = |name: &str| {
@@ -149,26 +154,27 @@ impl CardUrl {
             let what = "what agents see comes over https://, or from their own machine";
             return Err(Rejection::InvalidConfig { what });
         }
-        // Whoever calls does not choose the server.
+        // A caller must not be able to choose the host.
         let is_behind = text
             .split_once('{')
             .is_none_or(|(fixed, _)| parts(fixed).is_some_and(|(_, _, path)| !path.is_empty()));
         if is_behind { Ok(Self(EcoString::from(text))) } else { Err(wrong) }
     }
 
-    /// The URL as it was written.
+    /// Returns the template as written.
     pub fn as_str(&self) -> &str {
         &self.0
     }
 
-    /// Scheme, name and port of its server: `https://crm.example:8443`.
+    /// Returns the scheme, host and port, such as `https://crm.example:8443`.
     pub fn origin(&self) -> &str {
         origin(&self.0)
     }
 
-    /// The page about the customer of a contact. Values are percent-encoded, so that each stays what it is. `{from}` is
-    /// the customer's number also if an agent called them. None: the values lead out of the folder of the page, or are too
-    /// long for a URL.
+    /// Fills in the template for a contact, percent-encoding the values.
+    ///
+    /// `{from}` is the customer's number, even for an outbound call. Returns `None` if the values
+    /// would cause path traversal or make the URL too long.
     pub fn of(
         &self,
         contact: &ContactId,
@@ -208,14 +214,14 @@ fn check_url(url: &str) -> Result<(), Rejection> {
     Ok(())
 }
 
-/// Scheme and server of a URL, and what follows them.
+/// Splits a URL into scheme, authority and remainder.
 fn parts(url: &str) -> Option<(&str, &str, &str)> {
     let (scheme, rest) = url.split_once("://")?;
     let (server, path) = rest.split_at(rest.find(['/', '?', '#']).unwrap_or(rest.len()));
     Some((scheme, server, path))
 }
 
-/// A URL without what follows its server.
+/// Returns a URL's scheme and authority.
 fn origin(url: &str) -> &str {
     let path = parts(url).map_or(0, |(_, _, path)| path.len());
     &url[..url.len() - path]
@@ -227,21 +233,21 @@ fn is_server(scheme: &str, server: &str) -> bool {
     let is_part = |part: &str| {
         !part.is_empty() && part.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-')
     };
-    // Browsers read `127.1` and `0x7f000001` as addresses, too.
+    // Browsers also parse `127.1` and `0x7f000001` as addresses.
     let last = host.rsplit('.').next().unwrap_or_default();
     let is_name = host.split('.').all(is_part) && !last.starts_with(|c: char| c.is_ascii_digit());
     let is_host = is_name || host.parse::<Ipv4Addr>().is_ok();
     is_port && is_host && matches!(scheme, "https" | "http")
 }
 
-/// Whether nobody reads on the way what a server sends.
+/// Returns whether the connection is safe from eavesdropping: HTTPS or loopback.
 fn is_private(scheme: &str, server: &str) -> bool {
     let host = server.split(':').next().unwrap_or_default();
     let is_loopback = |address: Ipv4Addr| address.is_loopback();
     scheme == "https" || host == "localhost" || host.parse().is_ok_and(is_loopback)
 }
 
-/// Whether browsers leave a folder of the path for the one above: at `/../`.
+/// Returns whether the path has a dot segment, such as `/../`.
 fn climbs(url: &str) -> bool {
     let path = parts(url).map_or("", |(_, _, path)| path);
     let path = path.split(['?', '#']).next().unwrap_or_default();
@@ -251,7 +257,8 @@ fn climbs(url: &str) -> bool {
     })
 }
 
-/// Puts values in the places of names in braces. None: a name has no value, or a brace is left open.
+/// Substitutes encoded values for the placeholders. Returns `None` if a value is missing, a brace
+/// is unclosed or the result is too long.
 fn fill(template: &str, value: impl Fn(&str) -> Option<String>) -> Option<String> {
     let mut url = String::with_capacity(template.len());
     let mut rest = template;
@@ -268,7 +275,7 @@ fn fill(template: &str, value: impl Fn(&str) -> Option<String>) -> Option<String
     Some(url)
 }
 
-/// Percent-encodes everything that could mean something in a URL (RFC 3986, section 2.3).
+/// Percent-encodes all but the unreserved characters (RFC 3986, section 2.3).
 fn encode(value: &str, url: &mut String) {
     const DIGITS: &[u8; 16] = b"0123456789ABCDEF";
     for byte in value.bytes() {
@@ -306,7 +313,7 @@ mod tests {
     }
 
     #[test]
-    fn a_value_stays_one_value_whatever_is_in_it() {
+    fn placeholder_values_are_percent_encoded() {
         let search = "https://crm.example/search?phone={from}&id={contact}&name={name}#top";
         for (odd, encoded) in [
             ("+380441234567", "%2B380441234567"),
@@ -325,7 +332,7 @@ mod tests {
     }
 
     #[test]
-    fn a_caller_chooses_neither_the_server_nor_another_folder() {
+    fn caller_cannot_change_host_or_traverse_path() {
         let customer = "https://crm.example/customers/{customer}/open";
         let open = |who| page(customer, &[("customer", who)]);
         assert_eq!(open("7"), Some("https://crm.example/customers/7/open".to_owned()));
@@ -341,7 +348,7 @@ mod tests {
     }
 
     #[test]
-    fn the_customer_of_an_outgoing_call_is_who_was_called() {
+    fn from_is_dialled_number_for_outbound_call() {
         let url = CardUrl::new("https://crm.example/?phone={from}").unwrap();
         let (contact, called) = (ContactId::new("c-1").unwrap(), attributes(&[("to", "112")]));
         let page = |channel| url.of(&contact, channel, &called);
@@ -350,7 +357,7 @@ mod tests {
     }
 
     #[test]
-    fn a_url_has_a_server_and_a_page_comes_safely_from_it() {
+    fn urls_need_host_and_pages_need_secure_origin() {
         for good in [
             "https://crm.example",
             "https://crm.example:8443/a?b=%20#c",
@@ -394,7 +401,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_waits_long_for_a_crm() {
+    fn crm_lookup_timeout_is_bounded() {
         let rules = |within| {
             let url = WebUrl::new("https://crm.example/").unwrap();
             CardRules { page: None, look_up: Some(LookUp { url, within, addresses: Vec::new() }) }
@@ -407,7 +414,7 @@ mod tests {
     }
 
     #[test]
-    fn plain_http_is_for_addresses_that_are_named() {
+    fn plain_http_requires_listed_addresses() {
         let rules = |addresses: &[&str]| {
             let url = WebUrl::new("http://crm.example/").unwrap();
             let addresses = addresses.iter().map(|address| address.parse().unwrap()).collect();

@@ -1,6 +1,6 @@
-//! What agents choose from: reasons of breaks, and dispositions of contacts.
+//! Break reason codes and disposition codes.
 //!
-//! What is recorded is the id. Text that is in no list stays valid everywhere.
+//! Records store the code's id. Free text that is in no list remains valid everywhere.
 
 use alloc::vec::Vec;
 use core::fmt;
@@ -15,17 +15,17 @@ use crate::limits;
 use crate::rejection::Rejection;
 use crate::text::Label;
 
-/// The lists that there are.
+/// The kind of a code list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum ChoiceList {
-    /// Reasons not to be ready.
+    /// Not-ready reason codes.
     Breaks,
-    /// Results of contacts.
+    /// Disposition codes.
     Dispositions,
 }
 
 impl ChoiceList {
-    /// The kind of its entries.
+    /// Returns the object kind of the list's entries.
     pub(crate) fn kind(self) -> ObjectKind {
         match self {
             Self::Breaks => ObjectKind::Break,
@@ -33,7 +33,7 @@ impl ChoiceList {
         }
     }
 
-    /// The word for its entries.
+    /// Returns the plural noun for the list's entries.
     pub(crate) fn kinds(self) -> &'static str {
         match self {
             Self::Breaks => "breaks",
@@ -41,7 +41,7 @@ impl ChoiceList {
         }
     }
 
-    /// The word for an entry of it.
+    /// Returns the singular noun for the list's entries.
     pub fn word(self) -> &'static str {
         match self {
             Self::Breaks => "break",
@@ -51,13 +51,13 @@ impl ChoiceList {
 }
 
 text_type!(
-    /// Digits by which phones name an entry: 1–4. Cloning is cheap.
+    /// The 1–4 DTMF digits that select a code on a phone. Cloning is cheap.
     ChoiceKey,
     "key",
     is_key
 );
 text_type!(
-    /// A language as BCP 47 names it: `uk`, `pt-BR`. Cloning is cheap.
+    /// A BCP 47 language tag, such as `uk` or `pt-BR`. Cloning is cheap.
     Language,
     "language",
     is_language
@@ -79,36 +79,36 @@ fn is_language(text: &str) -> bool {
         })
 }
 
-/// A name in a language.
+/// A translated name.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Translation {
     /// The language.
     pub language: Language,
-    /// The name in it.
+    /// The name in that language.
     pub name: Label,
 }
 
-/// An entry of a list.
+/// A reason or disposition code.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Choice {
-    /// The list.
+    /// The list that contains the code.
     pub list: ChoiceList,
-    /// Its id, which is sent and recorded when it is chosen.
+    /// The id, which is sent and recorded when the code is selected.
     pub id: ChoiceId,
-    /// The name people see.
+    /// The display name.
     pub name: Label,
-    /// The name in languages in which it is another, by language.
+    /// Translations of the name, sorted by language.
     pub names: Vec<Translation>,
-    /// Digits by which phones name it; none: they cannot.
+    /// The DTMF digits that select the code, or `None` if phones cannot select it.
     pub key: Option<ChoiceKey>,
-    /// Of a break: whether the time counts as work.
+    /// For a break, whether its time counts as work.
     pub is_work: bool,
-    /// Of a disposition: the queues whose contacts it is for, by id; none: all.
+    /// For a disposition, the queues that it applies to, sorted by id. Empty means all queues.
     pub queues: Vec<QueueId>,
 }
 
 impl Choice {
-    /// Puts lists in order, and checks them.
+    /// Sorts and validates the lists.
     pub fn normalise(mut self) -> Result<Self, Rejection> {
         let (only_breaks, only_dispositions) = (self.is_work, !self.queues.is_empty());
         match self.list {
@@ -134,13 +134,14 @@ impl Choice {
         Ok(self)
     }
 
-    /// The name for somebody who reads a language.
+    /// Returns the name in `language`, falling back to the default name.
     pub fn name_in(&self, language: &str) -> &Label {
         let found = self.names.iter().find(|known| known.language.as_str() == language);
         found.map_or(&self.name, |known| &known.name)
     }
 
-    /// Whether both can be meant by one key.
+    /// Returns whether the two codes have the same DTMF key in the same list and an overlapping set
+    /// of queues.
     pub fn shares_key_with(&self, other: &Self) -> bool {
         let is_for_all = self.queues.is_empty() || other.queues.is_empty();
         let meet = is_for_all || self.queues.iter().any(|queue| other.queues.contains(queue));
@@ -148,26 +149,26 @@ impl Choice {
     }
 }
 
-/// An entry in the state.
+/// A reason or disposition code with its revision.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ChoiceEntry {
-    /// The entry as it is configured.
+    /// The code's configuration.
     pub config: Choice,
-    /// Revision, one more with each change.
+    /// Revision, incremented on each change.
     pub revision: Revision,
-    /// The latest fields.
+    /// Additional configuration fields.
     pub options: ChoiceOptions,
 }
 
 impl ChoiceEntry {
-    /// All that is configured of it.
+    /// Returns the complete configuration.
     pub(crate) fn whole(&self) -> WholeChoice {
         WholeChoice { config: self.config.clone(), options: self.options.clone() }
     }
 
-    /// Its part of the state hash.
+    /// Returns this entry's contribution to the state hash.
     pub(crate) fn hash(&self, out: &mut Digest) -> u128 {
-        // No `..`: what is new must be hashed.
+        // No `..`, so that a new field cannot be omitted.
         let Self { config, revision, options } = self;
         let Choice { list, id, name, names, key, is_work, queues } = config;
         out.start(15);
@@ -226,14 +227,14 @@ mod tests {
     }
 
     #[test]
-    fn each_has_a_name_for_everybody() {
+    fn name_falls_back_to_default_language() {
         let lunch = choice(ChoiceList::Breaks, "1", &[]);
         assert_eq!(lunch.name_in("uk").as_str(), "Обід");
         assert_eq!(lunch.name_in("fr").as_str(), "Lunch");
     }
 
     #[test]
-    fn a_list_takes_what_is_its_own() {
+    fn list_specific_fields_are_validated() {
         let breaks = choice(ChoiceList::Breaks, "1", &["billing"]);
         assert!(breaks.normalise().is_err());
         let paid = Choice { is_work: true, ..choice(ChoiceList::Dispositions, "1", &[]) };
@@ -245,7 +246,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_means_one_thing_where_it_is_asked_for() {
+    fn keys_conflict_only_within_list_and_shared_queues() {
         use ChoiceList::{Breaks, Dispositions};
         let sold = choice(Dispositions, "1", &["sales"]);
         assert!(sold.shares_key_with(&choice(Dispositions, "1", &[])));

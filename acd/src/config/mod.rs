@@ -1,7 +1,6 @@
-//! Configuration as data: what `centre.toml` says and single commands change.
+//! Configuration types, as written in `centre.toml` and changed by commands.
 //!
-//! These types are what people write. They refer to each other by id and are checked as a whole
-//! before any of them changes the state.
+//! Objects refer to each other by id. Each is validated as a whole before it changes the state.
 
 pub(crate) mod agent;
 mod calendar;

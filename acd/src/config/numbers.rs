@@ -1,4 +1,5 @@
-//! How telephone numbers are dialled: so one customer is one, however front ends and people write the number.
+//! Numbering plans, which normalise telephone numbers so that a customer is recognised however the
+//! number is written.
 
 use alloc::borrow::ToOwned;
 use alloc::format;
@@ -11,13 +12,14 @@ use crate::naming::{Dialling, canonical, is_withheld, plain};
 use crate::record::each_once;
 use crate::rejection::Rejection;
 
-/// Digits of a country code.
+/// Maximum digits in a country code.
 const COUNTRY_DIGITS_MAX: usize = 3;
-/// Digits of an area code, and of a prefix.
+/// Maximum digits in an area code or a prefix.
 const CODE_DIGITS_MAX: usize = 5;
-/// Digits of a number (ITU-T E.164, 6.1).
+/// Maximum digits in a number (ITU-T E.164, 6.1).
 const NUMBER_DIGITS_MAX: u32 = 15;
-/// The fewest digits without a 0 before them that are taken for a number with its country code. Ids of messengers have up to 10.
+/// Minimum digits for a string without a leading 0 to count as a number with its country code.
+/// Messenger ids have up to 10.
 const WHOLE_DIGITS_MIN: usize = 11;
 
 /// Where a text comes from, which decides whether bare digits are a telephone number.
@@ -29,23 +31,23 @@ pub enum NumberSource {
     Text,
 }
 
-/// How telephone numbers are dialled at a site, or in the whole centre.
+/// The numbering plan of a site or of the whole centre.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NumberPlan {
     /// The country code, without `+`.
     pub country: String,
-    /// The area code, for numbers that are dialled without one.
+    /// The area code to assume for numbers without one.
     pub area: String,
-    /// The prefix of a number in another country; empty: there is none.
+    /// The international dialling prefix, or empty if there is none.
     pub international: String,
-    /// The prefix of a number in another area; empty: there is none.
+    /// The national (trunk) prefix, or empty if there is none.
     pub national: String,
-    /// Digits of a number without its area code. 0: there are no such numbers.
+    /// The length of a number without its area code, or 0 if there is no local dialling.
     pub local_digits: u8,
 }
 
 impl NumberPlan {
-    /// A country where numbers are dialled as in most: with 0 before the area code, and 00 before that of a country.
+    /// Creates a plan with the most common prefixes: 0 for national and 00 for international calls.
     pub fn new(country: &str) -> Self {
         Self {
             country: country.to_owned(),
@@ -60,7 +62,7 @@ impl NumberPlan {
     ///
     /// # Errors
     ///
-    /// A code has other signs than digits, or too many of them.
+    /// Fails if a code contains non-digits or is too long.
     pub fn normalise(self) -> Result<Self, Rejection> {
         let Self { country, area, international, national, local_digits } = &self;
         let is_code =
@@ -77,11 +79,14 @@ impl NumberPlan {
         Ok(self)
     }
 
-    /// A customer's number in full: `+380441234567` for `(044) 123-45-67`. None: it is so already, lacks a code that nobody
-    /// knows, or is something else.
+    /// Expands a number to its full form, such as `+380441234567` for `(044) 123-45-67`.
+    ///
+    /// Returns `None` if `written` is already in full form, lacks a code that the plan cannot
+    /// supply, or is not a number.
     pub fn in_full(&self, written: &str) -> Option<String> {
         if written.parse::<Ipv4Addr>().is_ok() {
-            return None; // A visitor of a chat: its digits could be a number of North America.
+            // A chat visitor's IP address, whose digits could pass for a North American number.
+            return None;
         }
         let Self { country, area, international, national, local_digits } = self;
         let local_digits = usize::from(*local_digits);
@@ -91,10 +96,11 @@ impl NumberPlan {
     }
 }
 
-/// The names under which a customer may be recorded who is asked for as `written`, each in its [canonical] form. Contacts from
-/// before there was a plan have numbers as they are dialled in the country, or without the `+`, as some lines show them.
+/// Returns the [canonical] names under which the customer `written` may be recorded.
 ///
-/// `general` is the plan of the settings, by which people write numbers. Those of `sites` count where none contradicts another.
+/// Contacts that predate the numbering plan have numbers in national form, or without the `+` as
+/// some trunks present them. `general` is the default plan, in which users write numbers. The plans
+/// in `sites` apply only if they agree.
 pub(crate) fn recorded_names(
     written: &str,
     general: Option<&NumberPlan>,
@@ -122,8 +128,8 @@ pub(crate) fn recorded_names(
     each_once([whole.clone(), name].into_iter().chain(shown))
 }
 
-/// Whether it can only be a number, as it is dialled or with its country code. Other digits may be the id that a messenger gives
-/// somebody.
+/// Returns whether `name` can only be a telephone number, in dialled form or with a country code.
+/// Other digit strings may be messenger ids.
 fn is_no_id(name: &str) -> bool {
     let are_digits = || name.bytes().all(|byte| byte.is_ascii_digit());
     name.starts_with('0') || name.len() >= WHOLE_DIGITS_MIN && are_digits()

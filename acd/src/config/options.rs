@@ -1,8 +1,11 @@
-//! Fields that configured objects have got since version 4 of the rules.
+//! Configuration fields added since feature level 4.
 //!
-//! A new field is one entry here, and one in the message of the same name in `config.proto`. Commands, the state hash and
-//! snapshots have it then. Only [`Put`](crate::command::Put) sets it. A field at its default writes no byte anywhere, so its
-//! default is that of protobuf: programs that do not know the field agree with those that do.
+//! A new field needs one entry here and one in the message of the same name in `config.proto`.
+//! Commands, the state hash and snapshots then include it, and only [`Put`](crate::command::Put)
+//! sets it.
+//!
+//! A field at its default is not encoded, so its default must be the protobuf default. Binaries
+//! with and without the field then agree.
 
 use alloc::vec::Vec;
 
@@ -15,8 +18,8 @@ use crate::codec::stored::Stored;
 use crate::rejection::Rejection;
 use crate::time::Millis;
 
-/// Declares the fields of an object: each with its type, the version of the rules since which it exists, and its name in the
-/// stored message.
+/// Declares an object's options, each with its type, its feature level and its name in the stored
+/// message.
 macro_rules! options {
     ($(
         $(#[$about:meta])*
@@ -34,20 +37,21 @@ macro_rules! options {
 
         #[allow(unused_variables, reason = "some objects have no latest field yet")]
         impl $name {
-            /// The version of the rules that has the latest field that is set; 0: none is.
+            /// Returns the highest feature level among the non-default fields, or 0 if all are
+            /// default.
             pub fn since(&self) -> u32 {
                 let default = Self::default();
                 let since: &[u32] = &[$(if self.$field == default.$field { 0 } else { $since }),*];
                 since.iter().copied().max().unwrap_or(0)
             }
 
-            /// The same, but the fields that came after a version of the rules are those of `there`.
+            /// Returns `self` with the fields newer than feature level `rules` taken from `there`.
             pub(crate) fn or_later_of(self, there: Self, rules: u32) -> Self {
                 Self { $($field: if $since > rules { there.$field } else { self.$field },)* }
             }
 
-            /// Takes away what came after a version of the rules, before anything is checked: a program that does not
-            /// know a field skips it, whatever it is.
+            /// Clears the fields newer than feature level `rules`. Runs before validation, because
+            /// an older binary skips such fields whatever they contain.
             pub(crate) fn skip_later(stored: &mut v1::$message, rules: u32) {
                 $(if $since > rules {
                     stored.$stored = Default::default();
@@ -56,11 +60,11 @@ macro_rules! options {
 
             /// Checks limits.
             pub fn normalise(self) -> Result<Self, Rejection> {
-                // They are those of the stored form.
+                // The limits are those of the stored form.
                 Self::from_stored(Stored::<v1::$message>::to_stored(&self), "")
             }
 
-            /// The bytes of all that is set; none: nothing is.
+            /// Encodes the non-default fields. Returns `None` if there are none.
             pub(crate) fn to_bytes(&self) -> Option<Vec<u8>> {
                 let stored: Option<v1::$message> = self.to_stored();
                 stored.map(|stored| stored.encode_to_vec())
@@ -99,43 +103,45 @@ macro_rules! options {
 }
 
 options! {
-    /// The latest fields of a queue.
+    /// Additional configuration fields of a queue.
     QueueOptions as QueueOptions {
-        /// Whether a phone that was not picked up rings for the next caller again, and its agent stays ready.
+        /// Whether an agent who misses a call stays ready and is rung for the next one.
         ring_again: bool, since 4 as ring_again;
-        /// Who sees its earlier contacts on the card of a customer.
+        /// Which agents see the queue's earlier contacts in a customer's screen pop.
         past_for: PastFor, since 4 as past_for;
     }
 
-    /// The latest fields of an agent on the roster.
+    /// Additional fields of a roster entry.
     AgentOptions as AgentOptions {
-        /// Time after which their wrap-up ends by itself; 0: they need none. None: as in the queue.
+        /// The agent's wrap-up time, where 0 disables wrap-up. `None` uses the queue's setting.
         wrap_up: Option<Millis>, since 4 as wrap_up_ms;
     }
 
-    /// The latest fields of a site.
+    /// Additional configuration fields of a site.
     SiteOptions as SiteOptions {
-        /// Time without a majority after which it serves its own callers; none: it never does.
+        /// Time without a quorum after which the site enters island mode, or `None` to disable
+        /// island mode.
         island: Option<Millis>, since 4 as island_ms;
-        /// How telephone numbers are dialled there; none: as in the settings.
+        /// The site's numbering plan, or `None` for the default plan.
         numbers: Option<NumberPlan>, since 4 as numbers;
     }
 
-    /// The latest fields of a skill: none yet.
+    /// Additional configuration fields of a skill. Currently empty.
     SkillOptions as SkillOptions {}
 
-    /// The latest fields of a break or a disposition: none yet.
+    /// Additional configuration fields of a reason or disposition code. Currently empty.
     ChoiceOptions as ChoiceOptions {}
 
-    /// The latest fields of opening hours: none yet.
+    /// Additional configuration fields of a calendar. Currently empty.
     CalendarOptions as CalendarOptions {}
 
-    /// The latest fields of a principal: none yet.
+    /// Additional configuration fields of a principal. Currently empty.
     PrincipalOptions as PrincipalOptions {}
 
-    /// The latest fields of the settings.
+    /// Additional fields of the settings.
     SettingsOptions as SettingsOptions {
-        /// How telephone numbers are dialled, but for sites that say so themselves; none: they stay as front ends write them.
+        /// The default numbering plan, which sites may override. If `None`, numbers stay as the
+        /// ingress sent them.
         numbers: Option<NumberPlan>, since 4 as numbers;
     }
 }
@@ -145,13 +151,13 @@ mod tests {
     use super::*;
 
     options! {
-        /// Fields of three versions, stored as those of something else.
+        /// Fields from three feature levels, stored in an unrelated message.
         Sample as ServiceTarget {
-            /// Of the first one.
+            /// A level 4 field.
             share: u8, since 4 as percent;
-            /// Of the next one.
+            /// A level 5 field.
             within: Millis, since 5 as within_ms;
-            /// Of the last one.
+            /// A level 6 field.
             short: Millis, since 6 as short_abandon_ms;
         }
     }
@@ -161,14 +167,14 @@ mod tests {
     }
 
     #[test]
-    fn what_is_set_says_which_rules_it_needs() {
+    fn non_default_fields_determine_feature_level() {
         assert_eq!(Sample::default().since(), 0);
         assert_eq!(sample().since(), 5, "the last field is as by default");
         assert_eq!(Sample { short: Millis(1), ..sample() }.since(), 6);
     }
 
     #[test]
-    fn later_fields_than_the_sender_means_stay_as_they_are() {
+    fn fields_above_senders_level_are_preserved() {
         let there = Sample { share: 1, within: Millis(8), short: Millis(9) };
         let put = |rules| sample().or_later_of(there.clone(), rules);
         assert_eq!(put(3), there);
@@ -178,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn later_fields_are_skipped_whatever_they_are() {
+    fn newer_fields_are_skipped_regardless_of_content() {
         let wrong = u64::MAX;
         let mut stored = v1::ServiceTarget { percent: 3, within_ms: 2, short_abandon_ms: wrong };
         assert!(Sample::from_stored(stored, "").is_err());
@@ -186,9 +192,9 @@ mod tests {
         assert_eq!(Sample::from_stored(stored, ""), Ok(sample()));
     }
 
-    /// A program that does not know a field reads nothing, and one that does writes nothing, where it was not set.
+    /// An unset field must encode to nothing, so that binaries with and without it agree.
     #[test]
-    fn defaults_are_those_of_protobuf() {
+    fn defaults_match_protobuf_defaults() {
         let queue: v1::QueueOptions = QueueOptions::default().to_stored();
         assert_eq!(queue, v1::QueueOptions::default());
         let agent: v1::AgentOptions = AgentOptions::default().to_stored();
@@ -196,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_written_where_nothing_is_set() {
+    fn default_options_are_not_encoded() {
         assert_eq!(Sample::default().to_bytes(), None);
         let stored: Option<v1::ServiceTarget> = sample().to_stored();
         assert_eq!(Sample::from_stored(stored, ""), Ok(sample()));
@@ -204,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn a_country_is_one_that_can_be_dialled() {
+    fn invalid_country_codes_are_rejected() {
         let plan = |country: &str| SettingsOptions { numbers: Some(NumberPlan::new(country)) };
         assert_eq!(plan("380").normalise(), Ok(plan("380")));
         for wrong in ["", "+380", "0380", "3800"] {
@@ -214,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn a_duration_that_nobody_may_configure_is_refused() {
+    fn out_of_range_duration_is_rejected() {
         let long = Sample { within: Millis(u64::MAX), ..sample() };
         assert!(matches!(long.normalise(), Err(Rejection::OutOfRange { .. })));
     }

@@ -1,4 +1,4 @@
-//! Phones of people.
+//! Phones and telephone numbers.
 
 use core::fmt;
 
@@ -9,8 +9,8 @@ use crate::limits;
 use crate::rejection::Rejection;
 
 text_type!(
-    /// Name of a phone at the PBX of a site, or a number with `+` that is dialled from there: 1–64 bytes of
-    /// `A-Z a-z 0-9 . _ - + * #`. Cloning is cheap.
+    /// The name of a phone on a site's PBX, or an external number starting with `+` that is dialled
+    /// from there. 1–64 bytes of `A-Z a-z 0-9 . _ - + * #`. Cloning is cheap.
     PhoneName,
     "phone",
     can_be_dialled
@@ -21,13 +21,15 @@ fn can_be_dialled(text: &str) -> bool {
         && text.bytes().all(|b| b.is_ascii_alphanumeric() || b"._-+*#".contains(&b))
 }
 
-/// A telephone number outside: 2–32 digits, with or without a `+` before them. The connector that dials it completes it by
-/// its country and area code. Codes with `*` and `#`, by which networks forward phones, are none. Cloning is cheap.
+/// An external telephone number of 2–32 digits with an optional leading `+`.
+///
+/// The connector that dials it adds its own country and area codes. Service codes with `*` or `#`,
+/// such as those for call forwarding, are not allowed. Cloning is cheap.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct PhoneNumber(EcoString);
 
 impl PhoneNumber {
-    /// Parses a number; anything else is [`Rejection::InvalidId`].
+    /// Parses a number. Returns [`Rejection::InvalidId`] if it is invalid.
     pub fn new(text: &str) -> Result<Self, Rejection> {
         let digits = text.strip_prefix('+').unwrap_or(text);
         let fits = (2..=limits::PHONE_DIGITS_MAX).contains(&digits.len());
@@ -38,7 +40,7 @@ impl PhoneNumber {
         }
     }
 
-    /// The number as text.
+    /// Returns the number as a string.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -46,7 +48,7 @@ impl PhoneNumber {
 
 impl fmt::Debug for PhoneNumber {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // People's data: never in a log line.
+        // Personal data must never be logged.
         write!(f, "PhoneNumber({} bytes)", self.0.len())
     }
 }
@@ -60,14 +62,14 @@ impl fmt::Display for PhoneNumber {
 /// A phone that can be rung from every site.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Phone {
-    /// Its name at the PBX of the site.
+    /// The phone's name on the site's PBX.
     pub name: PhoneName,
-    /// The site whose PBX reaches it.
+    /// The site whose PBX reaches the phone.
     pub site: SiteId,
 }
 
 impl Phone {
-    /// Whether it is a number of the public network, and no phone of a PBX.
+    /// Returns whether this is a public network number rather than a PBX extension.
     pub(crate) fn is_outside(&self) -> bool {
         self.name.as_str().starts_with('+')
     }
@@ -78,7 +80,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_number_has_digits_only() {
+    fn number_allows_only_digits() {
         for good in ["112", "+380441234567", "0441234567", &"7".repeat(32)] {
             assert_eq!(PhoneNumber::new(good).map(|number| number.as_str() == good), Ok(true));
         }
@@ -88,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn a_phone_has_a_name_that_can_be_dialled() {
+    fn phone_name_must_be_dialable() {
         for good in ["201", "+380441234567", "Anna.Desk_1-a", "*45#", &"7".repeat(64)] {
             assert_eq!(PhoneName::new(good).map(|name| name.as_str() == good), Ok(true), "{good}");
         }

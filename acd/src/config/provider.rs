@@ -1,4 +1,4 @@
-//! The OpenID provider by which people sign in.
+//! Configuration of the OpenID provider for single sign-on.
 
 use alloc::vec::Vec;
 
@@ -10,47 +10,48 @@ use crate::roles::{Role, Roles, UNLIMITED};
 use crate::scope::{RoleLimit, Scope};
 use crate::text::Label;
 
-/// An OpenID provider, and how nodes read its claims about people.
+/// An OpenID provider and the mapping of its claims to users and roles.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Provider {
-    /// Its name for people.
+    /// The display name.
     pub name: Label,
-    /// Its issuer, as it writes it: `https://…`.
+    /// The issuer URL, exactly as the provider writes it (`https://…`).
     pub issuer: Label,
-    /// The name by which it knows the contact centre.
+    /// The contact centre's client id at the provider.
     pub client: Label,
-    /// Scopes that are requested beside `openid`.
+    /// Scopes to request in addition to `openid`.
     pub scopes: Vec<Label>,
-    /// The claim that names people.
+    /// The claim that contains the user name.
     pub person: Label,
-    /// The domain that is removed from these names, with its `@`, if they have one.
+    /// The domain to strip from user names, together with its `@`.
     pub domain: Option<Label>,
-    /// The claim with people's groups.
+    /// The claim that contains the user's groups.
     pub groups: Label,
-    /// The roles of groups, by group.
+    /// The roles of each group, sorted by group.
     pub roles: Vec<GroupRoles>,
 }
 
 /// The roles of a group.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GroupRoles {
-    /// Its name at the provider.
+    /// The group's name at the provider.
     pub group: Label,
-    /// Its roles.
+    /// The roles granted to its members.
     pub roles: Roles,
-    /// Their limit, if they have one.
+    /// The scope of these roles, if restricted.
     pub scope: Option<Scope>,
 }
 
 impl GroupRoles {
-    /// The roles that a group may have: those of people that do not come with the roster.
+    /// Returns the roles that a group may grant: the user roles, except those that come from the
+    /// roster.
     pub fn grantable() -> Roles {
         Roles::of(&[Role::Viewer, Role::Supervisor, Role::Operator, Role::Admin, Role::Listener])
     }
 }
 
 impl Provider {
-    /// Puts groups in order, and checks them.
+    /// Sorts and validates the groups.
     pub fn normalise(mut self) -> Result<Self, Rejection> {
         if !self.issuer.as_str().starts_with("https://") {
             return Err(Rejection::InvalidConfig { what: "a provider is asked over HTTPS only" });
@@ -87,7 +88,7 @@ impl Provider {
         Ok(self)
     }
 
-    /// The roles of somebody in these groups.
+    /// Returns the roles of a member of `groups`.
     pub fn roles_of<'a>(&self, groups: impl IntoIterator<Item = &'a str>) -> Roles {
         let mut held = Roles::NONE;
         for group in groups {
@@ -98,8 +99,8 @@ impl Provider {
         held
     }
 
-    /// What the roles of somebody in these groups are limited to, by group. A role that one of them gives without a limit
-    /// has none.
+    /// Returns the per-group scopes of a member of `groups`. A role that any of the groups grants
+    /// without a scope is unrestricted.
     pub fn limits_of(&self, groups: &[&str]) -> Vec<RoleLimit> {
         let is_theirs = |of: &&GroupRoles| groups.contains(&of.group.as_str());
         let theirs: Vec<_> = self.roles.iter().filter(is_theirs).collect();
@@ -114,9 +115,9 @@ impl Provider {
         theirs.into_iter().filter_map(limit_of).collect()
     }
 
-    /// Its part of the state hash.
+    /// Returns the provider's contribution to the state hash.
     pub(crate) fn hash(&self, out: &mut Digest) -> u128 {
-        // No `..`: what is new must be hashed.
+        // No `..`, so that a new field cannot be omitted.
         let Self { name, issuer, client, scopes, person, domain, groups, roles } = self;
         out.start(25);
         for text in [name, issuer, client, person, groups] {
@@ -167,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn people_have_the_roles_of_all_their_groups() {
+    fn user_has_roles_of_all_groups() {
         let known = provider(&[("noc", &[Role::Operator]), ("leads", &[Role::Supervisor])]);
         let known = known.normalise().unwrap();
         assert_eq!(known.roles[0].group, label("leads"), "by group");
@@ -181,7 +182,7 @@ mod tests {
         Scope { sites, ..Scope::default() }
     }
 
-    /// The provider with limits for some of its groups.
+    /// Returns a provider with scopes for some of its groups.
     fn limited(roles: &[(&str, &[Role])], limits: &[Option<Scope>]) -> Provider {
         let mut provider = provider(roles);
         for (of, scope) in provider.roles.iter_mut().zip(limits) {
@@ -191,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn a_role_has_the_limits_of_all_groups_that_give_it_or_none() {
+    fn role_combines_group_scopes_or_is_unrestricted() {
         let groups: [(&str, &[Role]); 3] = [
             ("kyiv", &[Role::Viewer, Role::Supervisor]),
             ("lviv", &[Role::Supervisor]),
@@ -209,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn limits_of_groups_are_for_people_who_may_have_one_and_fit_into_a_snapshot() {
+    fn group_scopes_are_validated_and_bounded() {
         const VIEWER: &[Role] = &[Role::Viewer];
         let admins = limited(&[("x", &[Role::Admin])], &[Some(sites(&["kyiv"]))]);
         assert_eq!(admins.normalise().unwrap_err().code(), "invalid-config");
@@ -226,7 +227,7 @@ mod tests {
     }
 
     #[test]
-    fn no_group_makes_somebody_a_machine_and_no_token_crosses_the_network_unencrypted() {
+    fn machine_roles_and_plain_http_issuers_are_rejected() {
         for roles in [&[Role::Gateway][..], &[Role::Viewer, Role::Node], &[Role::Agent], &[]] {
             let refused = provider(&[("x", roles)]).normalise().unwrap_err();
             assert_eq!(refused.code(), "invalid-config");

@@ -10,34 +10,34 @@ use crate::rejection::Rejection;
 use crate::text::Label;
 use crate::time::Millis;
 
-/// Priority of a contact: 0 (normal) to 9. What it is worth is the queue's business: see
+/// A contact's priority, from 0 (normal) to 9. Each queue defines its effect; see
 /// [`QueueConfig::head_starts`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Priority(u8);
 
 impl Priority {
-    /// 0–9; anything else is [`Rejection::OutOfRange`].
+    /// Creates a priority. Returns [`Rejection::OutOfRange`] unless it is from 0 to 9.
     pub fn new(priority: u32) -> Result<Self, Rejection> {
         in_range("priority", priority, 0, 9).map(Self)
     }
 
-    /// The priority as a number.
+    /// Returns the priority as a number.
     pub fn get(self) -> u8 {
         self.0
     }
 }
 
-/// Worth of a priority: the contact is placed as if it had arrived this much earlier.
+/// The effect of a priority on queue position.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HeadStart {
-    /// As if it had arrived this much earlier.
+    /// The contact is placed as if it had arrived this much earlier.
     By(Millis),
-    /// Longer than anybody waits: always before those without it.
+    /// Longer than any wait, so the contact always precedes those without strict priority.
     Strict,
 }
 
 impl HeadStart {
-    /// As a duration.
+    /// Returns the head start as a duration.
     pub fn millis(self) -> Millis {
         match self {
             Self::By(millis) => millis,
@@ -46,29 +46,30 @@ impl HeadStart {
     }
 }
 
-/// A skill and the least level of it.
+/// A required skill with a minimum level.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Requirement {
-    /// The skill that is needed.
+    /// The required skill.
     pub skill: SkillId,
-    /// At least this level.
+    /// The minimum level.
     pub level: SkillLevel,
 }
 
-/// Required skills, by skill id, each once. Cloning shares the list.
+/// Required skills, sorted by id and without duplicates. Clones share the list.
 pub type Requirements = Arc<[Requirement]>;
 
-/// A ring of agents: who may take a contact from this time on. Agents who fit an earlier step
-/// precede agents who fit only a later one.
+/// A routing step, which defines the agents eligible for a contact after some wait. Agents who
+/// match an earlier step are preferred.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Step {
-    /// From this long after entry into the queue. The first step has 0; then rising.
+    /// Time from entry into the queue until the step applies. 0 for the first step, then strictly
+    /// increasing.
     pub after: Millis,
-    /// Required skills, besides those the contact itself asks for.
+    /// Required skills, in addition to the contact's own.
     pub skills: Requirements,
-    /// Sites whose agents may take it; empty: all.
+    /// Sites whose agents are eligible. Empty means all sites.
     pub sites: Vec<SiteId>,
-    /// Further queues whose agents may take it.
+    /// Further queues whose agents are eligible.
     pub extra_queues: Vec<QueueId>,
     /// Head start that the contact gains on reaching this step.
     pub head_start: Millis,
@@ -86,77 +87,77 @@ impl Default for Step {
     }
 }
 
-/// Choice among agents who are equal so far.
+/// How to choose among otherwise equal agents.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[repr(u8)]
 pub enum Strategy {
-    /// Free for the longest time.
+    /// The agent who has been idle longest.
     #[default]
     LongestIdle = 0,
-    /// Lowest occupancy today, as it was when the agent became free.
+    /// The agent with the lowest occupancy today, as of becoming idle.
     LeastOccupied = 1,
-    /// Highest sum of levels in the skills that this step requires, then longest idle.
+    /// The agent with the highest sum of levels in the step's skills, then the longest idle.
     MostSkilled = 2,
-    /// Offered something the longest time ago.
+    /// The agent whose last offer is oldest.
     RoundRobin = 3,
 }
 
-/// Policy by which a queue spreads over sites.
+/// How a queue distributes contacts across sites.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum SitePolicy {
-    /// One pure global queue.
+    /// A single global queue, regardless of site.
     #[default]
     Any,
-    /// Agents at the contact's own site first; others only after `spill_after`.
+    /// Prefers agents at the contact's own site, and uses other sites only after `spill_after`.
     LocalFirst {
         /// Time for which the contact waits for its own site, from entry into the queue.
         spill_after: Millis,
     },
-    /// Each site gets its share of the offers, as long as it has somebody free.
+    /// Gives each site its share of the offers while it has an available agent.
     Shares(Vec<(SiteId, u32)>),
-    /// The site with the most free agents for this queue, kept until another one has at least
-    /// `hysteresis` more. Of those who can take several contacts only those count who have least to do.
+    /// Uses the site with the most available agents for this queue, until another site has at least
+    /// `hysteresis` more. Among agents who take several contacts, only the least loaded count.
     FreeCapacity {
-        /// Number of free agents that another site must have more to be chosen instead.
+        /// The lead in available agents that another site needs in order to take over.
         hysteresis: u32,
     },
 }
 
-/// Treatment of a contact that cannot wait here (any longer).
+/// The handling of a contact that cannot wait, or keep waiting, in a queue.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Overflow {
-    /// It is turned away.
+    /// Reject the contact.
     #[default]
     Reject,
-    /// It waits in another queue, keeping its arrival.
+    /// Move the contact to another queue, keeping its arrival time.
     Queue(QueueId),
-    /// It is called back, keeping its place.
+    /// Convert the contact to a callback, keeping its queue position.
     Callback,
 }
 
-/// Service target: `percent` of contacts answered `within`.
+/// A service level target: `percent` of contacts answered `within` a threshold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ServiceTarget {
-    /// Share of contacts to answer in time, 1–100 %.
+    /// Share of contacts to answer within the threshold, from 1 to 100 %.
     pub percent: u8,
-    /// Time in which to answer them.
+    /// The answer time threshold.
     pub within: Millis,
-    /// Abandons below this are counted apart: misdialled, changed their mind.
+    /// Contacts abandoned sooner than this, such as misdials, are counted separately.
     pub short_abandon: Millis,
 }
 
 impl ServiceTarget {
-    /// The target of a deleted queue: nothing counts as answered in time.
+    /// The target of a deleted queue, which no contact meets.
     pub(crate) const NONE: Self =
         Self { percent: 1, within: Millis::ZERO, short_abandon: Millis::ZERO };
 }
 
-/// Retries for customers of a queue who cannot be reached.
+/// The retry policy for a queue's callbacks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CallbackRules {
-    /// Calls after which it is given up, 1 to [`limits::CALLBACK_ATTEMPTS_MAX`].
+    /// Maximum number of attempts, from 1 to [`limits::CALLBACK_ATTEMPTS_MAX`].
     pub attempts: u8,
-    /// Time between them.
+    /// The pause between attempts.
     pub pause: Millis,
 }
 
@@ -176,12 +177,12 @@ impl CallbackRules {
     }
 }
 
-/// Share of a queue's conversations that is recorded, and the life of the recordings.
+/// The share of a queue's conversations to record, and the retention of recordings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RecordingRules {
-    /// So many of 100, 0–100; 0: only those that their agents record.
+    /// Percentage to record, from 0 to 100. With 0, only agents start recordings.
     pub share: u8,
-    /// Life of a recording, at most [`limits::RECORDINGS_KEPT_MAX`].
+    /// Retention period, at most [`limits::RECORDINGS_KEPT_MAX`].
     pub keep: Millis,
 }
 
@@ -203,49 +204,50 @@ impl RecordingRules {
 pub struct QueueConfig {
     /// Id that contacts, agents and other queues refer to.
     pub id: QueueId,
-    /// The name people see.
+    /// The display name.
     pub name: Label,
-    /// Channels it takes.
+    /// The channels that the queue accepts.
     pub channels: Channels,
-    /// Service level to reach.
+    /// The service level target.
     pub target: ServiceTarget,
-    /// Rings, 1–8, the first at 0.
+    /// 1–8 routing steps. The first starts at 0.
     pub steps: Vec<Step>,
-    /// Worth of each priority, by priority, each once; a priority not listed is worth nothing.
+    /// The head start of each priority, sorted and without duplicates. Unlisted priorities get
+    /// none.
     pub head_starts: Vec<(Priority, HeadStart)>,
-    /// Among equal agents.
+    /// How to choose among equal agents.
     pub strategy: Strategy,
-    /// Choice among sites with agents who fit.
+    /// How to choose among sites with eligible agents.
     pub site_policy: SitePolicy,
     /// Time an agent has to answer an offer.
     pub offer_timeout: Millis,
-    /// Time the front end has to connect the two after the agent accepted.
+    /// Time the ingress has to bridge customer and agent after the agent accepts.
     pub connect_timeout: Millis,
-    /// Time for which an agent who declined a contact, or let it ring, is not offered it again.
+    /// Time for which a contact is not offered again to an agent who declined or missed it.
     pub cool_down: Millis,
-    /// Time after which wrap-up ends by itself; 0: no wrap-up in this queue.
+    /// Time after which wrap-up ends automatically. 0 disables wrap-up.
     pub wrap_up: Millis,
-    /// The longest conversation; then it is closed as orphaned.
+    /// Maximum conversation length, after which the contact is closed as orphaned.
     pub handle_max: Millis,
-    /// Longest wait for a preferred agent who is busy, unless the enqueue says otherwise.
+    /// Maximum wait for a busy preferred agent, unless the enqueue request overrides it.
     pub preferred_wait: Millis,
-    /// The most contacts that wait at one time.
+    /// Maximum number of waiting contacts.
     pub length_max: u32,
-    /// The longest wait; 0: no limit but the longest duration there is.
+    /// Maximum wait. 0 means no limit other than the maximum duration.
     pub wait_max: Millis,
-    /// Treatment of contacts beyond `length_max` or `wait_max`.
+    /// The handling of contacts beyond `length_max` or `wait_max`.
     pub overflow: Overflow,
-    /// Treatment of contacts that come while it is closed.
+    /// The handling of contacts that arrive while the queue is closed.
     pub closed: Overflow,
-    /// Opening hours; none: always open.
+    /// The opening hours, or `None` if the queue is always open.
     pub calendar: Option<CalendarId>,
-    /// Whether desktops answer offers at once, without asking the agent.
+    /// Whether desktops accept offers automatically.
     pub auto_answer: bool,
 }
 
 impl QueueConfig {
-    /// A queue with the defaults of this product: voice, 80 % in 20 s, offers of 20 s, wrap-up
-    /// of 30 s.
+    /// Creates a queue with the defaults: voice, a target of 80 % in 20 s, a 20 s offer timeout and
+    /// 30 s of wrap-up.
     pub fn new(id: QueueId, name: Label) -> Self {
         Self {
             id,
@@ -278,7 +280,7 @@ impl QueueConfig {
         }
     }
 
-    /// Brings lists into their one order and checks limits that need no other object.
+    /// Sorts the lists and checks the limits that do not depend on other objects.
     pub fn normalise(mut self) -> Result<Self, Rejection> {
         if self.channels.is_empty() || self.channels.0 >= 1 << 5 {
             return Err(Rejection::InvalidConfig { what: "a queue takes at least one channel" });
@@ -365,15 +367,14 @@ impl QueueConfig {
         }
     }
 
-    /// The worth of a priority here.
+    /// Returns the head start that `priority` gives in this queue.
     pub fn head_start(&self, priority: Priority) -> Millis {
         let found = self.head_starts.iter().find(|(p, _)| *p == priority);
         found.map_or(Millis::ZERO, |(_, head_start)| head_start.millis())
     }
 }
 
-/// Brings requirements into their one order and checks them. What is in order already is not
-/// copied: most contacts come that way.
+/// Sorts and validates requirements. An already sorted list, the common case, is not copied.
 pub(crate) fn normalise_requirements(list: Requirements) -> Result<Requirements, Rejection> {
     limit("required skills", list.len(), limits::REQUIREMENTS_MAX)?;
     if list.windows(2).all(|pair| pair[0].skill < pair[1].skill) {
@@ -385,7 +386,7 @@ pub(crate) fn normalise_requirements(list: Requirements) -> Result<Requirements,
     Ok(Requirements::from(sorted))
 }
 
-/// A duration somebody may configure.
+/// Rejects a duration above the configurable maximum.
 pub(crate) fn check_duration(duration: Millis) -> Result<(), Rejection> {
     if duration > limits::DURATION_MAX {
         return Err(Rejection::OutOfRange {
@@ -398,7 +399,7 @@ pub(crate) fn check_duration(duration: Millis) -> Result<(), Rejection> {
     Ok(())
 }
 
-/// A duration after which something happens: not zero.
+/// Rejects a timeout that is zero or above the configurable maximum.
 pub(crate) fn check_deadline(duration: Millis) -> Result<(), Rejection> {
     if duration == Millis::ZERO {
         return Err(Rejection::OutOfRange {

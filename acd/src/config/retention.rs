@@ -1,17 +1,18 @@
-//! For how long records are kept.
+//! Retention of records.
 
 use crate::limits;
 use crate::rejection::Rejection;
 use crate::time::Millis;
 
-/// For how long each kind of record is kept, from one day on; none: for good.
+/// The retention period of each kind of record. Each is at least one day, or `None` to keep records
+/// indefinitely.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Retention {
-    /// Those of contacts, and of what became known of them.
+    /// Retention of contact records and their amendments.
     pub contacts: Option<Millis>,
-    /// Those of acts of administration.
+    /// Retention of audit entries.
     pub audit: Option<Millis>,
-    /// Counters by quarters of an hour, and agents' states, at least for as long as contacts.
+    /// Retention of interval statistics and agent state records. Must be at least that of contacts.
     pub counters: Option<Millis>,
 }
 
@@ -25,7 +26,7 @@ impl Retention {
                 return Err(Rejection::OutOfRange { what, value: kept.0, min: min.0, max: max.0 });
             }
         }
-        // What is in no tally is added up from contacts.
+        // Missing interval statistics would be recomputed from contact records.
         let is_longer = |counters| self.contacts.is_none_or(|contacts| contacts > counters);
         if self.counters.is_some_and(is_longer) {
             let what = "counters are kept for at least as long as contacts";

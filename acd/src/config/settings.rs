@@ -14,17 +14,17 @@ use crate::time::{LogTime, Millis};
 pub struct Settings {
     /// Time for which an agent whose session is lost stays `Unreachable` before going `Offline`.
     pub unreachable_for: Millis,
-    /// Time for which a conversation goes on without its agent or ingress before it is closed. What is written goes back
-    /// to its queue instead if its agent is gone.
+    /// Time for which a conversation continues without its agent or ingress before it is closed. A
+    /// text contact whose agent is gone is requeued instead.
     pub orphan_after: Millis,
-    /// Time for which a stranded call or chat keeps its place.
+    /// Time for which a stranded call or chat keeps its queue position.
     pub stranded_for: Millis,
-    /// Time for which a stranded callback keeps its place.
+    /// Time for which a stranded callback keeps its queue position.
     pub stranded_callback_for: Millis,
     /// Time before the end of a calendar at which the alarm is raised.
     pub calendar_alarm_before: Millis,
-    /// Starts of reporting days, in order, compiled from the centre's time zone by the proposer.
-    /// Before the first one and beyond the last one, days are 24 hours.
+    /// Start times of reporting days in order, compiled by the proposer from the centre's time
+    /// zone. Days outside the list are 24 hours long.
     pub day_starts: Vec<LogTime>,
 }
 
@@ -61,7 +61,8 @@ impl Settings {
         Ok(self)
     }
 
-    /// Whether reporting days start when those of other settings do, from now on and as far as both are listed.
+    /// Returns whether both settings have the same reporting days from `now` until either list
+    /// ends.
     pub fn has_days_of(&self, other: &Self, now: LogTime) -> bool {
         let (Some(last), Some(other_last)) = (self.day_starts.last(), other.day_starts.last())
         else {
@@ -72,15 +73,15 @@ impl Settings {
         self.day_starts.iter().filter(is_told).eq(other.day_starts.iter().filter(is_told))
     }
 
-    /// The end of the listed days, if those after it would begin at the wrong hour: days of 24 hours do where
-    /// clocks are changed.
+    /// Returns the end of the listed days if later, 24-hour days would drift because the time zone
+    /// has daylight saving.
     pub fn days_end(&self) -> Option<LogTime> {
         let day = Millis::days(1);
         let is_other = |days: &[LogTime]| days[1].since(days[0]) != day;
         self.day_starts.last().copied().filter(|_| self.day_starts.windows(2).any(is_other))
     }
 
-    /// The start of the reporting day that `now` is in.
+    /// Returns the start of the reporting day that contains `now`.
     pub fn day_start(&self, now: LogTime) -> LogTime {
         let day = Millis::days(1).0;
         let after = self.day_starts.partition_point(|start| *start <= now);
@@ -90,26 +91,27 @@ impl Settings {
         LogTime(if is_between { base } else { base + (now.0 - base) / day * day })
     }
 
-    /// The end of the reporting day that `now` is in.
+    /// Returns the end of the reporting day that contains `now`.
     pub fn day_end(&self, now: LogTime) -> LogTime {
         let after = self.day_starts.partition_point(|start| *start <= now);
         let next = self.day_starts.get(after).copied();
         match next {
             // A listed day; its length is not always 24 hours.
             Some(next) if after > 0 => next,
-            // Before the first one.
+            // Before the first listed day.
             Some(next) => next.min(self.day_start(now).plus(Millis::days(1))),
             None => self.day_start(now).plus(Millis::days(1)),
         }
     }
 }
 
-/// Checks the attributes by which front ends name customers, besides `customer` and `from`. They stay in their order: the
-/// first one that a contact has tells its customer from others.
+/// Validates the attributes that identify a customer in addition to `customer` and `from`.
+///
+/// Their order is preserved, because the first one that a contact has identifies its customer.
 ///
 /// # Errors
 ///
-/// There are too many, one is named twice, or no attribute can have such a name.
+/// Fails if there are too many, a duplicate, or an invalid attribute name.
 pub fn normalise_customer_attributes(attributes: Vec<Label>) -> Result<Vec<Label>, Rejection> {
     let max = limits::CUSTOMER_ATTRIBUTES_MAX;
     limit("attributes that name customers", attributes.len(), max)?;
@@ -129,7 +131,7 @@ mod tests {
     use alloc::vec;
 
     #[test]
-    fn days_have_24_hours_where_nobody_said_otherwise() {
+    fn unlisted_days_have_24_hours() {
         let hour = 3_600_000;
         let (first, second) = (LogTime(100 * hour), LogTime(123 * hour));
         let settings = Settings { day_starts: vec![first, second], ..Settings::default() };
@@ -141,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn the_days_that_are_listed_end_where_clocks_are_changed() {
+    fn listed_days_run_out_only_with_daylight_saving() {
         let days = |hours: &[u64]| Settings {
             day_starts: hours.iter().map(|hour| LogTime(hour * 3_600_000)).collect(),
             ..Settings::default()

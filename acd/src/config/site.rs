@@ -7,12 +7,12 @@ use crate::rejection::Rejection;
 use crate::text::Label;
 use crate::time::Millis;
 
-/// Way back into service of a site that was lost.
+/// How a lost site returns to service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ReturnMode {
-    /// By itself, after it has been healthy and caught up for this long.
+    /// Automatically, once it has been healthy and caught up for this long.
     After(Millis),
-    /// Waits for an operator.
+    /// Manually, by an operator.
     ByHand,
 }
 
@@ -21,22 +21,22 @@ pub enum ReturnMode {
 pub struct SiteConfig {
     /// Id that agents, nodes and contacts refer to.
     pub id: SiteId,
-    /// The name people see.
+    /// The display name.
     pub name: Label,
-    /// Way back into service after a loss.
+    /// How the site returns to service after a loss.
     pub return_mode: ReturnMode,
-    /// Preference for leading: 0 (never if it can be helped) to 100 (first).
+    /// Leadership preference, from 0 (only as a last resort) to 100 (first choice).
     pub leader_priority: u8,
 }
 
 impl SiteConfig {
-    /// A site with the defaults of this product: returns after 30 s, priority 50.
+    /// Creates a site with the defaults: return after 30 s and leader priority 50.
     pub fn new(id: SiteId, name: Label) -> Self {
         let return_mode = ReturnMode::After(Millis::seconds(30));
         Self { id, name, return_mode, leader_priority: 50 }
     }
 
-    /// Checks limits that need no other object.
+    /// Checks the limits that do not depend on other objects.
     pub fn normalise(self) -> Result<Self, Rejection> {
         if let ReturnMode::After(duration) = self.return_mode {
             check_duration(duration)?;

@@ -1,4 +1,4 @@
-//! Objects with all their fields, as [`Put`](crate::command::Put) creates and changes them.
+//! Complete configuration objects, as created and updated by [`Put`](crate::command::Put).
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
@@ -24,7 +24,8 @@ macro_rules! objects {
         )+}
 
         impl Object {
-            /// The version of the rules that has the latest field that is set; 0: there were all from version 3 on.
+            /// Returns the highest feature level among the options that are set, or 0 if all set
+            /// fields exist at level 3.
             pub fn since(&self) -> u32 {
                 match self {
                     $(Self::$name(object) => object.options.since(),)+
@@ -45,15 +46,15 @@ objects! {
     Site(WholeSite),
     /// A skill.
     Skill(WholeSkill),
-    /// Opening hours.
+    /// A calendar of opening hours.
     Calendar(WholeCalendar),
     /// A queue.
     Queue(WholeQueue),
     /// An agent on the roster.
     Agent(WholeAgent),
-    /// An entry of a list that agents choose from.
+    /// A reason or disposition code.
     Choice(WholeChoice),
-    /// A principal with roles given by hand.
+    /// A principal with manually assigned roles.
     Principal(WholePrincipal),
     /// The settings of the centre.
     Settings(WholeSettings),
@@ -62,9 +63,9 @@ objects! {
 /// A site with all its fields.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WholeSite {
-    /// The fields that it has had from the beginning.
+    /// The base configuration.
     pub config: SiteConfig,
-    /// The latest fields.
+    /// Fields added since feature level 4.
     pub options: SiteOptions,
 }
 
@@ -73,108 +74,108 @@ pub struct WholeSite {
 pub struct WholeSkill {
     /// Id that agents and queues refer to.
     pub id: SkillId,
-    /// The name people see.
+    /// The display name.
     pub name: Label,
-    /// The latest fields.
+    /// Fields added since feature level 4.
     pub options: SkillOptions,
 }
 
-/// A break or a disposition with all its fields.
+/// A reason or disposition code with all its fields.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WholeChoice {
-    /// The fields that it has had from the beginning.
+    /// The base configuration.
     pub config: Choice,
-    /// The latest fields.
+    /// Fields added since feature level 4.
     pub options: ChoiceOptions,
 }
 
-/// Opening hours with all their fields.
+/// A calendar with all its fields.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WholeCalendar {
-    /// The hours.
+    /// The opening hours.
     pub config: Calendar,
-    /// The rules from which the cluster works out later ones; none: it does not.
+    /// The rules from which the cluster extends the hours, if any.
     pub rules: Option<Rules>,
-    /// The latest fields.
+    /// Fields added since feature level 4.
     pub options: CalendarOptions,
 }
 
 /// A queue with all its fields.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WholeQueue {
-    /// The fields that it has had from the beginning.
+    /// The base configuration.
     pub config: QueueConfig,
-    /// Rules by which its customers are called back.
+    /// The callback retry policy.
     pub callbacks: CallbackRules,
-    /// Rules by which its conversations are recorded; none: none are.
+    /// The recording rules, or `None` to disable recording.
     pub recording: Option<RecordingRules>,
-    /// The page and the answers that a CRM has for its customers. Only admins may name another one.
+    /// The screen pop and CRM lookup. Only admins may set a different CRM.
     pub card: CardRules,
-    /// The latest fields.
+    /// Fields added since feature level 4.
     pub options: QueueOptions,
 }
 
-/// An agent with all fields of the roster.
+/// A roster entry with all its fields.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WholeAgent {
-    /// The fields that the roster has had from the beginning.
+    /// The base configuration.
     pub config: AgentConfig,
-    /// The phone; none: none.
+    /// The roster phone, if any.
     pub phone: Option<Phone>,
-    /// All teams.
+    /// The agent's teams.
     pub teams: Vec<TeamId>,
-    /// The latest fields.
+    /// Fields added since feature level 4.
     pub options: AgentOptions,
 }
 
-/// A principal with all fields that are given by hand.
+/// A principal with all its manually assigned fields.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WholePrincipal {
-    /// The person or machine.
+    /// The user or machine.
     pub id: PrincipalId,
-    /// All roles.
+    /// The manually assigned roles.
     pub roles: Roles,
-    /// For an ingress: where its media is.
+    /// For an ingress, the site of its media.
     pub site: Option<SiteId>,
-    /// The limit.
+    /// The scope that restricts the principal.
     pub scope: Scope,
-    /// The latest fields.
+    /// Fields added since feature level 4.
     pub options: PrincipalOptions,
 }
 
 /// The settings of the centre with all their fields.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct WholeSettings {
-    /// The fields that they have had from the beginning.
+    /// The base settings.
     pub config: Settings,
-    /// The rules from which the cluster works out later reporting days; none: it does not.
+    /// The rules from which the cluster extends the reporting days, if any.
     pub days: Option<Rules>,
-    /// For how long records are kept.
+    /// Retention periods of records.
     pub keep: Retention,
-    /// The OpenID provider by which people sign in; none: they do not.
+    /// The OpenID provider for single sign-on, if any.
     pub provider: Option<Provider>,
-    /// Attributes by which front ends name customers, besides `customer` and `from`.
+    /// Attributes that identify a customer, in addition to `customer` and `from`.
     pub customer_attributes: Vec<Label>,
-    /// The latest fields.
+    /// Fields added since feature level 4.
     pub options: SettingsOptions,
 }
 
 impl From<SiteConfig> for WholeSite {
-    /// Everything else is as by default.
+    /// Uses the defaults for all other fields.
     fn from(config: SiteConfig) -> Self {
         Self { config, options: SiteOptions::default() }
     }
 }
 
 impl From<Choice> for WholeChoice {
-    /// Everything else is as by default.
+    /// Uses the defaults for all other fields.
     fn from(config: Choice) -> Self {
         Self { config, options: ChoiceOptions::default() }
     }
 }
 
 impl From<QueueConfig> for WholeQueue {
-    /// Everything else is as by default.
+    /// Uses the defaults for all other fields.
     fn from(config: QueueConfig) -> Self {
         let (callbacks, card) = (CallbackRules::default(), CardRules::default());
         Self { config, callbacks, recording: None, card, options: QueueOptions::default() }
@@ -182,7 +183,7 @@ impl From<QueueConfig> for WholeQueue {
 }
 
 impl From<AgentConfig> for WholeAgent {
-    /// Everything else is as by default.
+    /// Uses the defaults for all other fields.
     fn from(config: AgentConfig) -> Self {
         Self { config, phone: None, teams: Vec::new(), options: AgentOptions::default() }
     }

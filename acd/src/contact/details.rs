@@ -1,4 +1,4 @@
-//! Rare fields of a contact.
+//! Rarely used fields of a contact.
 
 use alloc::vec::Vec;
 
@@ -9,51 +9,54 @@ use crate::limits;
 use crate::text::{Attributes, Label, Notes};
 use crate::time::{AttendedTime, Millis};
 
-/// Rare fields of a contact, kept apart so that most contacts stay small.
+/// Rarely used fields of a contact, stored separately to keep most contacts small.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Details {
-    /// Subject of the conversation, as the agent noted it.
+    /// The disposition code set by the agent.
     pub disposition: Option<Label>,
-    /// Whether the customer was helped.
+    /// Whether the customer's issue was resolved.
     pub resolved: Option<bool>,
     /// Reference to the recording.
     pub recording: Option<Label>,
-    /// The contact this is a consultation for.
+    /// For a consultation, the contact that it is about.
     pub consult_of: Option<ContactId>,
-    /// Consultations for this contact, in the order they began.
+    /// This contact's consultations, oldest first.
     pub consults: Vec<ContactId>,
-    /// The attempts to call the customer back; none: there were none.
+    /// The callback state, if any.
     pub callback: Option<Callback>,
-    /// Those who had it before and passed it on, in the order in which they did: at most
+    /// The parts of agents who transferred the contact, in order. At most
     /// [`limits::TRANSFERS_PER_CONTACT_MAX`].
     pub earlier: Vec<Earlier>,
-    /// Nobody hears the agent.
+    /// Whether the agent is muted.
     pub muted: bool,
-    /// For a consultation: the colleague talks with the customer, too.
+    /// For a consultation, whether the colleague is in conference with the customer.
     pub in_conference: bool,
-    /// It was passed on to a number outside.
+    /// Whether the contact was transferred to an external number.
     pub passed_out: bool,
-    /// Notes of whoever has it. Whoever has it next goes on with them.
+    /// The current agent's notes, which the next agent continues.
     pub notes: Option<Notes>,
-    /// Its first channel and site; none: those that it has.
+    /// The original channel and site, or `None` if they are the current ones.
     pub origin: Option<Origin>,
-    /// Further names of the customer, each as an attribute `customer`: for a consultation those of whom it is about, otherwise
-    /// those for which the attributes had no room. What is written and recorded there is erased with that customer.
+    /// Additional customer names, each as a `customer` attribute.
+    ///
+    /// For a consultation these name the customer concerned; otherwise they are the names that did
+    /// not fit in the attributes. The contact's notes and recordings are erased with that customer.
     pub about: Attributes,
-    /// The hash of its customer, who was erased while it went on. Its record is to name nobody.
+    /// The customer's hash, if the customer was erased during the contact. The record must then be
+    /// anonymised.
     pub erased: Option<u128>,
 }
 
 impl Details {
-    /// Notes of all agents.
+    /// Returns the combined notes of all agents.
     pub(crate) fn all_notes(&self) -> Notes {
         let later = self.earlier.iter().filter_map(|earlier| earlier.notes.as_ref());
         later.fold(self.notes.clone().unwrap_or_default(), |all, later| all.and(later))
     }
 
-    /// The part of an agent who passed the contact on.
+    /// Returns a transferring agent's part in the contact, creating it if needed.
     pub(crate) fn earlier_mut(&mut self, token: OfferToken) -> &mut Earlier {
-        // Tokens are drawn one after the other.
+        // Tokens increase monotonically.
         let mut at = self.earlier.partition_point(|earlier| earlier.token < token);
         if self.earlier.get(at).is_none_or(|earlier| earlier.token != token) {
             if self.earlier.len() >= usize::from(limits::TRANSFERS_PER_CONTACT_MAX) {
@@ -67,7 +70,7 @@ impl Details {
         &mut self.earlier[at]
     }
 
-    /// Makes room for the part of another agent: the first two count as one.
+    /// Merges the first two agents' parts to make room for another.
     fn join_first(&mut self) {
         let Earlier { token: _, disposition, resolved, wrap_up, notes } = self.earlier.remove(0);
         if let Some(notes) = notes {
@@ -81,7 +84,7 @@ impl Details {
     }
 
     pub(super) fn digest(&self, out: &mut Digest) {
-        // No `..`: a new field must be hashed.
+        // No `..`, so that a new field cannot be omitted.
         let Self {
             disposition,
             resolved,
@@ -112,7 +115,7 @@ impl Details {
         out.list(consults.iter(), |out, id| {
             out.str(id.as_str());
         });
-        // Last of all, and nothing where there is none: as before there was such a thing.
+        // Appended last and omitted when absent, so that hashes stay compatible with older states.
         if let Some(callback) = callback {
             let Callback { had_called, held, attempts, on_the_line, hung_up, called_until } =
                 callback;
@@ -152,44 +155,44 @@ impl Details {
     }
 }
 
-/// The part in a contact of an agent who passed it on.
+/// The part that a transferring agent had in a contact.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Earlier {
-    /// The offer by which the agent had it.
+    /// The token of this agent's offer.
     pub token: OfferToken,
-    /// Subject of the conversation, as this agent noted it.
+    /// The disposition code set by this agent.
     pub disposition: Option<Label>,
-    /// Whether the customer was helped, as this agent sees it.
+    /// Whether this agent considered the issue resolved.
     pub resolved: Option<bool>,
-    /// Wrap-up, once it is over.
+    /// Wrap-up time, set when wrap-up ends.
     pub wrap_up: Millis,
-    /// The new text of this agent since then.
+    /// Notes that this agent added after the transfer.
     pub notes: Option<Notes>,
 }
 
-/// The attempts to call a customer back.
+/// The state of a callback.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Callback {
-    /// The customer had called: the end of that call does not end the wish.
+    /// Whether the callback was requested during a call, whose hang-up must not cancel it.
     pub had_called: bool,
-    /// It is due, and waits for its queue to open.
+    /// Whether the callback is due but held, for example until its queue opens.
     pub held: bool,
     /// Number of failed attempts.
     pub attempts: u8,
-    /// The customer was reached, and is on the line still.
+    /// Whether the customer was reached and is still on the line.
     pub on_the_line: bool,
-    /// A call ended while the customer was being called back, and nobody has said why yet.
+    /// Whether a call ended during a callback attempt and no cause has been reported yet.
     pub hung_up: bool,
-    /// Until when the front end may be calling the customer, or the customer may talk with an agent: an agent had taken
-    /// the callback, and the front end has not said what became of it. Zero: it has.
+    /// Time until which the customer may be being dialled or talking, after an agent accepted the
+    /// callback. Zero once the ingress has reported the outcome.
     pub called_until: AttendedTime,
 }
 
-/// The first channel and site of a contact that became a callback.
+/// The original channel and site of a contact that became a callback.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Origin {
-    /// Its kind until then.
+    /// The original channel.
     pub channel: Channel,
-    /// The site where its media was then.
+    /// The original site of its media.
     pub site: SiteId,
 }

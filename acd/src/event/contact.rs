@@ -1,4 +1,4 @@
-//! Everything that can happen to a contact.
+//! Contact events.
 
 use alloc::boxed::Box;
 
@@ -10,7 +10,7 @@ use crate::record::ContactRecord;
 use crate::text::{Label, Notes};
 use crate::time::{AttendedTime, LogTime, Millis};
 
-/// Choice that led to the site of an offer.
+/// Why an offer went to a particular site.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
 pub enum SiteChoice {
@@ -18,58 +18,58 @@ pub enum SiteChoice {
     Any = 0,
     /// The contact's own site.
     Local = 1,
-    /// Another site, after the contact's own had its time.
+    /// Another site, after the wait for the contact's own site expired.
     Spilled = 2,
     /// The site that was furthest behind its share.
     Share = 3,
-    /// The site with the most free agents.
+    /// The site with the most available agents.
     FreeCapacity = 4,
 }
 
-/// The keys by which this agent won this contact, in the order in which they were compared.
+/// The routing criteria that selected an agent for a contact, in comparison order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct OfferReason {
-    /// The agent was the one to wait for.
+    /// Whether the agent was the contact's preferred agent.
     pub preferred: bool,
-    /// The earliest step the agent fits, from 0.
+    /// The earliest step that the agent matches, counted from 0.
     pub step: u8,
     /// The agent's grade for the queue.
     pub grade: Grade,
-    /// Choice that led to the agent's site.
+    /// Why the agent's site was chosen.
     pub site: SiteChoice,
-    /// The strategy among the agents who were equal so far.
+    /// The strategy applied among otherwise equal agents.
     pub strategy: Strategy,
-    /// The agent's value under the strategy: idle since this number (longest idle), occupancy in
-    /// millionths (least occupied), sum of levels (most skilled), number of the last offer
-    /// (round robin).
+    /// The agent's value under the strategy: idle sequence number (longest idle), occupancy in
+    /// parts per million (least occupied), sum of skill levels (most skilled) or last offer's
+    /// sequence number (round robin).
     pub key: u64,
 }
 
-/// End of an agent's part in a contact that goes on.
+/// Why an agent's offer or part in a contact ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
 pub enum OfferEnd {
     /// The agent declined.
     Declined = 0,
-    /// The agent let it ring.
+    /// The agent did not answer (RONA).
     Rona = 1,
-    /// The agent's session, node or site is gone, or the agent logged out.
+    /// The agent's session, node or site was lost, or the agent logged out.
     AgentLost = 2,
-    /// The front end could not connect the two.
+    /// The ingress could not bridge customer and agent.
     BridgeFailed = 3,
-    /// The front end did not say in time.
+    /// The ingress did not report the bridge in time.
     BridgeTimeout = 4,
-    /// The customer left.
+    /// The customer abandoned the contact.
     Abandoned = 5,
-    /// The contact's ingress is gone.
+    /// The contact's ingress was lost.
     IngressLost = 6,
-    /// Taken back: moved or removed by a supervisor, turned into a callback, cut by a drain.
+    /// The offer was withdrawn, for example by a supervisor, a conversion to a callback or a drain.
     Withdrawn = 7,
-    /// The agent had answered it and passed it on.
+    /// The agent answered and transferred the contact.
     Transferred = 8,
 }
 
-/// Cause of a contact's move from one queue to another without an agent.
+/// Why a contact moved to another queue without an agent's transfer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
 pub enum OverflowCause {
@@ -77,232 +77,233 @@ pub enum OverflowCause {
     Closed = 0,
     /// The queue was full.
     Full = 1,
-    /// It waited too long.
+    /// The contact reached the maximum wait.
     WaitedTooLong = 2,
-    /// A supervisor moved it.
+    /// A supervisor moved the contact.
     Moved = 3,
     /// The queue was deleted.
     Deleted = 4,
-    /// Its site is being drained.
+    /// The contact's site is being drained.
     Drained = 5,
 }
 
-/// Something that happened to a contact.
+/// An event of a contact.
 #[derive(Clone, Debug, PartialEq)]
 pub enum ContactEvent {
-    /// It is in.
+    /// The contact was enqueued.
     Enqueued {
-        /// The queue it waits in.
+        /// The queue that it entered.
         queue: QueueId,
-        /// Call, chat, e-mail …
+        /// The contact's channel.
         channel: Channel,
         /// Priority, as enqueued.
         priority: Priority,
-        /// Arrival less head starts, in ms of log time; may be before 1970 with strict priority.
+        /// Arrival time minus head starts, in ms of log time. May be negative with strict priority.
         effective: i64,
-        /// The site where its media is.
+        /// The site of the contact's media.
         site: SiteId,
-        /// The front end that enqueued it, its owner.
+        /// The ingress that enqueued and owns the contact.
         ingress: PrincipalId,
     },
-    /// It waits (again) in its place in this queue.
+    /// The contact is waiting, or waiting again, at its queue position.
     Queued {
-        /// The queue it waits in.
+        /// The queue in which it waits.
         queue: QueueId,
     },
-    /// It will wait from this time on.
+    /// The callback was scheduled.
     Scheduled {
-        /// Time from which it waits.
+        /// Time at which it starts waiting.
         until: LogTime,
     },
-    /// More agents may take it now.
+    /// The contact reached a new routing step.
     StepReached {
-        /// The step, from 0.
+        /// The step, counted from 0.
         step: u8,
     },
-    /// A step gave it a head start.
+    /// A step gave the contact a head start.
     PlaceChanged {
-        /// Effective arrival before.
+        /// The previous effective arrival.
         from: i64,
-        /// Effective arrival now.
+        /// The new effective arrival.
         to: i64,
-        /// The step that gave it.
+        /// The step that gave the head start.
         step: u8,
     },
-    /// It need not stay at its own site any longer.
+    /// The contact may now go to other sites.
     Spilled,
-    /// It waits for anybody now.
+    /// The contact stopped waiting for its preferred agent.
     PreferredGivenUp {
-        /// The agent it waited for.
+        /// The former preferred agent.
         agent: AgentId,
     },
-    /// It is before an agent.
+    /// The contact was offered to an agent.
     Offered {
-        /// The offer's number, its fence.
+        /// The offer's fencing token.
         token: OfferToken,
         /// The agent who is offered the contact.
         agent: AgentId,
         /// The site the agent works at.
         site: SiteId,
-        /// The queue it waited in.
+        /// The queue in which the contact waited.
         queue: QueueId,
-        /// End of the time to answer.
+        /// The deadline for answering.
         deadline: AttendedTime,
-        /// Whether the desktop answers at once.
+        /// Whether the desktop accepts automatically.
         auto_answer: bool,
-        /// The keys by which this agent won.
+        /// The routing criteria that selected this agent.
         reason: OfferReason,
     },
-    /// The offer came to nothing.
+    /// An offer ended.
     OfferEnded {
         /// The offer that ended.
         token: OfferToken,
-        /// The agent who had it.
+        /// The agent who had the offer.
         agent: AgentId,
-        /// Reason for its end.
+        /// Why the offer ended.
         end: OfferEnd,
     },
-    /// The agent takes it; the front end connects the two.
+    /// The agent accepted, and the ingress must bridge customer and agent.
     Accepted {
         /// The offer that was accepted.
         token: OfferToken,
-        /// The agent who takes it.
+        /// The agent who accepted.
         agent: AgentId,
     },
-    /// The two are connected: it is answered.
+    /// Customer and agent are connected, so the contact is answered.
     Connected {
-        /// The offer that led to it.
+        /// The offer's token.
         token: OfferToken,
         /// The agent who answered.
         agent: AgentId,
-        /// Time it waited in this queue.
+        /// Time that the contact waited in this queue.
         waited: Millis,
     },
-    /// The customer is on hold.
+    /// The customer was put on hold.
     Held,
-    /// The customer is off hold.
+    /// The customer was taken off hold.
     Retrieved,
-    /// The conversation is over, the agent wraps up.
+    /// The conversation ended and wrap-up started.
     WrapUpStarted {
-        /// The agent who wraps up.
+        /// The agent in wrap-up.
         agent: AgentId,
     },
-    /// The agent passed it on, or has left something written alone for too long.
+    /// The contact was transferred, by its agent or because the agent of a text contact stayed away
+    /// too long.
     Transferred {
-        /// The agent who passed it on.
+        /// The transferring agent.
         agent: AgentId,
-        /// From this queue.
+        /// The source queue.
         from: QueueId,
-        /// To this queue.
+        /// The destination queue.
         to: QueueId,
     },
-    /// It went to another queue without an agent.
+    /// The contact moved to another queue without an agent's transfer.
     Overflowed {
-        /// From this queue.
+        /// The source queue.
         from: QueueId,
-        /// To this queue.
+        /// The destination queue.
         to: QueueId,
         /// Reason for the move.
         cause: OverflowCause,
     },
-    /// The customer will be called back; the place is kept.
+    /// The contact became a callback and keeps its queue position.
     BecameCallback {
-        /// Reason, if the customer did not ask for it.
+        /// The cause, or `None` if the customer requested the callback.
         cause: Option<OverflowCause>,
     },
-    /// Its ingress is gone; the place is kept.
+    /// The contact's ingress was lost. The contact keeps its queue position.
     Stranded {
-        /// End of the time in which its ingress may come back.
+        /// The deadline for the ingress to return.
         deadline: AttendedTime,
     },
-    /// Its ingress is back.
+    /// The contact's ingress returned.
     Resumed,
-    /// Its agent or ingress is gone in the middle of the conversation.
+    /// The agent or ingress was lost during the conversation.
     Orphaned {
-        /// End of the time in which they may come back.
+        /// The deadline for the agent or ingress to return.
         deadline: AttendedTime,
     },
-    /// They are back.
+    /// The orphan's agent and ingress are both back.
     Adopted,
-    /// A colleague is asked.
+    /// A consultation started.
     ConsultStarted {
-        /// The second contact.
+        /// The consultation's contact.
         consult: ContactId,
     },
-    /// The subject of the conversation was noted.
+    /// The disposition and resolution were set.
     DispositionSet {
-        /// Subject, as the agent noted it.
+        /// The disposition code.
         disposition: Label,
-        /// Whether the customer was helped.
+        /// Whether the customer's issue was resolved.
         resolved: bool,
     },
-    /// The subject was noted, and nobody has said whether the customer was helped.
+    /// The disposition was set without a resolution.
     SubjectSet {
-        /// Subject, as the agent noted it.
+        /// The disposition code.
         disposition: Label,
     },
-    /// Whether the customer was helped was noted, without a subject.
+    /// The resolution was set without a disposition.
     ResolvedSet {
-        /// Whether the customer was helped.
+        /// Whether the customer's issue was resolved.
         resolved: bool,
     },
-    /// The place of the recording was noted.
+    /// A recording reference was stored.
     RecordingSet {
         /// Reference to the recording.
         reference: Label,
     },
-    /// The customer's opinion came in. The contact may be long closed.
+    /// A CSAT score arrived. The contact may have closed long ago.
     CsatReceived {
-        /// Satisfaction, 0–100.
+        /// The score, from 0 to 100.
         score: u8,
     },
-    /// It is over; this is its record.
+    /// The contact closed. Contains its record.
     Closed(Box<ContactRecord>),
-    /// The agent's phone has to ring.
+    /// The ingress must ring the agent's phone.
     Ring {
-        /// The offer's number, its fence.
+        /// The offer's fencing token.
         token: OfferToken,
-        /// The agent whose phone it is.
+        /// The agent to ring.
         agent: AgentId,
         /// The phone.
         phone: Phone,
-        /// Whether the agent accepts by picking up; if not, the agent has accepted already.
+        /// Whether answering the phone accepts the offer. If not, the agent has already accepted.
         answers: bool,
     },
-    /// A supervisor wants to hear the conversation.
+    /// A supervisor requested to monitor, whisper or barge.
     Overheard {
         /// The supervisor.
         principal: PrincipalId,
         /// The supervisor's phone.
         phone: Phone,
-        /// The way in which the supervisor takes part.
+        /// How the supervisor takes part.
         how: Overhearing,
     },
-    /// Customer, agent and a colleague talk together.
+    /// A conference of the customer, the agent and a colleague started.
     ConferenceStarted {
-        /// The second contact, by which the colleague was asked.
+        /// The consultation's contact.
         consult: ContactId,
     },
-    /// Nobody hears the agent, or they do again.
+    /// The agent was muted or unmuted.
     Muted {
-        /// Whether nobody does.
+        /// Whether the agent is muted.
         muted: bool,
     },
-    /// The agent wants the conversation recorded, or a pause.
+    /// The agent requested to start or pause recording.
     RecordingAsked {
-        /// Whether it is to be recorded.
+        /// Whether to record.
         on: bool,
     },
-    /// The agent passed the customer on to a number outside.
+    /// The agent transferred the customer to an external number.
     PassedOut {
-        /// The agent who passed them on.
+        /// The transferring agent.
         agent: AgentId,
         /// The number.
         number: PhoneNumber,
     },
-    /// Somebody wants to hear the recording of the contact, which may be long closed.
+    /// Playback of the contact's recording was requested. The contact may have closed long ago.
     RecordingPlayed {
-        /// The front end that has to play it.
+        /// The ingress that must play the recording.
         ingress: PrincipalId,
         /// The listener.
         principal: PrincipalId,
@@ -311,16 +312,16 @@ pub enum ContactEvent {
         /// Reference to the recording.
         recording: Label,
     },
-    /// The phone of somebody who wants to listen was called.
+    /// A listener's phone was dialled.
     ListenerCalled {
         /// The listener's phone.
         phone: Phone,
-        /// What came of it.
+        /// The result of dialling.
         outcome: ListenerPhone,
     },
     /// An agent wrote notes. The contact may be closed.
     NotesSet {
-        /// The notes; empty: there are none any more.
+        /// The new notes. Empty if they were cleared.
         notes: Notes,
     },
 }

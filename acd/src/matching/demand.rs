@@ -1,4 +1,4 @@
-//! Waiting contacts, by class.
+//! Waiting contacts, grouped into demand classes.
 
 use alloc::{collections::BTreeMap, vec::Vec};
 
@@ -12,16 +12,16 @@ use crate::contact::{Contact, QueuePosition};
 use crate::ids::Seq;
 use crate::table::Slot;
 
-/// Contacts that are equal but for their place.
+/// Contacts that are interchangeable for routing, apart from their queue position.
 #[derive(Clone)]
 pub(super) struct DemandClass {
     pub(super) key: DemandKey,
     pub(super) demand: Demand,
-    /// Position of their agents.
+    /// The lane in which their agents are looked up.
     pub(super) lane: Lane,
-    /// Contacts that wait, first in line first.
+    /// The waiting contacts, in queue order.
     pub(super) waiting: BTreeMap<QueuePosition, Slot<Contact>>,
-    /// Supply classes that may take them, best fit first.
+    /// The eligible supply classes, best fit first.
     pub(super) tiers: Tiers<Fit>,
 }
 
@@ -31,18 +31,18 @@ impl DemandClass {
     }
 }
 
-/// Not a place: later than all.
+/// Sentinel position for an empty class. Sorts after every real position.
 const NOBODY: QueuePosition = QueuePosition { effective: i64::MAX, seq: Seq(u64::MAX) };
 
 /// All demand classes.
 #[derive(Clone, Default)]
 pub(super) struct Demands {
     classes: Numbered<DemandClass>,
-    /// Contacts' classes, by slot.
+    /// The class of each contact, by slot.
     at: Vec<Option<u32>>,
     heads: Vec<QueuePosition>,
     filled: [DenseBits; Medium::COUNT],
-    /// Classes in which somebody waits.
+    /// Number of non-empty classes.
     pub(super) occupied: usize,
 }
 
@@ -55,7 +55,7 @@ impl Demands {
         self.classes.get_mut(number)
     }
 
-    /// Adds a class; its links are the caller's business.
+    /// Adds a class. The caller must link it to supply classes.
     pub(super) fn add(&mut self, key: DemandKey, demand: Demand) -> u32 {
         let lane = Lane::new(key.channel.medium(), demand.strategy);
         let (waiting, tiers) = (BTreeMap::new(), Tiers::default());
@@ -67,19 +67,19 @@ impl Demands {
         number
     }
 
-    /// Removes a class in which nobody waits.
+    /// Removes an empty class.
     pub(super) fn remove(&mut self, number: u32) -> DemandKey {
         let class = self.classes.remove(number);
         debug_assert!(class.waiting.is_empty());
         class.key
     }
 
-    /// Numbers of the classes there are.
+    /// Iterates over the class numbers in use.
     pub(super) fn numbers(&self) -> impl Iterator<Item = u32> + use<> {
         self.classes.numbers()
     }
 
-    /// The class a contact waits in.
+    /// Returns the class in which a contact waits.
     pub(super) fn class_of(&self, contact: Slot<Contact>) -> Option<u32> {
         *self.at.get(contact.index())?
     }
@@ -98,7 +98,7 @@ impl Demands {
         self.update_head(number);
     }
 
-    /// Takes a contact out; the class it left.
+    /// Removes a contact and returns the class that it left.
     pub(super) fn leave(&mut self, contact: Slot<Contact>, place: QueuePosition) -> Option<u32> {
         let number = self.at.get_mut(contact.index())?.take()?;
         let class = self.class_mut(number);
@@ -119,7 +119,8 @@ impl Demands {
         self.filled[medium.index()].set(number, head.is_some());
     }
 
-    /// The one of `classes` in which the first place for one of these media is.
+    /// Returns the class among `classes` with the earliest waiting contact in `media`, and that
+    /// contact's position.
     pub(super) fn first(
         &self,
         classes: Members<'_, Grade>,
@@ -129,7 +130,7 @@ impl Demands {
         media.iter().filter_map(of_medium).min_by_key(|(_, place)| *place)
     }
 
-    /// Those of `classes` in which somebody waits for one of these media, with the first place.
+    /// Iterates over the non-empty `classes` in `media`, each with its first position.
     pub(super) fn heads<'a>(
         &'a self,
         classes: Members<'a, Grade>,

@@ -1,7 +1,8 @@
-//! Eligibility: which agents may take which contacts, and how well they fit: the one place that says so.
+//! Eligibility for skills-based routing: the sole definition of which agents may take which
+//! contacts, and how well they fit.
 //!
-//! The rule is between classes, so it is worked out once when a class first appears, not for
-//! each decision.
+//! Eligibility is a relation between classes, so it is computed once when a class appears instead
+//! of for each decision.
 
 use alloc::vec::Vec;
 
@@ -15,22 +16,23 @@ use crate::queue::Queue;
 use crate::site::Site;
 use crate::table::{Find, Slot};
 
-/// The properties that make agents equal: their free ones differ only in how long they have been idle.
+/// The properties that make agents interchangeable for routing, apart from their load and idle
+/// time.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct SupplyKey {
-    /// The site they work at.
+    /// The site at which the agents work.
     pub(crate) site: Slot<Site>,
     /// The site is returning, so the agents take only its own contacts.
     pub(crate) local_only: bool,
-    /// Queues served, by slot.
+    /// Queues served, sorted by slot.
     pub(crate) queues: Vec<(Slot<Queue>, Grade)>,
-    /// Skills, by slot.
+    /// Skills, sorted by slot.
     pub(crate) skills: Vec<(Slot<Skill>, SkillLevel)>,
     pub(crate) capacity: Capacity,
 }
 
 impl SupplyKey {
-    /// The properties of an agent who works at a site.
+    /// Builds the key of an agent who works at `site`.
     pub(crate) fn of(
         agent: &Agent,
         site: Slot<Site>,
@@ -49,41 +51,41 @@ impl SupplyKey {
     }
 }
 
-/// Sites that a contact of a local-first queue may go to.
+/// The sites to which a contact in a local-first queue may go.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Scope {
-    /// Its own site.
+    /// The contact's own site.
     pub(crate) own: Slot<Site>,
-    /// Whether it may leave it.
+    /// Whether the contact may go to other sites.
     pub(crate) spilled: bool,
 }
 
 impl Scope {
-    /// Only local-first queues care where the contact is.
+    /// Returns the scope if `queue` is local-first. Other queues ignore the contact's site.
     pub(crate) fn in_queue(self, queue: &Queue) -> Option<Self> {
         matches!(queue.config.site_policy, SitePolicy::LocalFirst { .. }).then_some(self)
     }
 }
 
-/// The properties that make contacts equal: they differ only in their place.
+/// The properties that make contacts interchangeable for routing, apart from their queue position.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct DemandKey {
     pub(crate) queue: Slot<Queue>,
     pub(crate) channel: Channel,
     /// The step reached.
     pub(crate) step: u8,
-    /// Skills the contacts themselves ask for.
+    /// Skills that the contacts themselves require.
     pub(crate) requirements: Requirements,
-    /// In local-first queues.
+    /// The site scope, in a local-first queue.
     pub(crate) scope: Option<Scope>,
-    /// Sites whose phones cannot be reached from the contacts' own.
+    /// Sites whose phones are unreachable from the contacts' own site.
     pub(crate) cut_off: Vec<SiteId>,
     /// The contacts' own site, if its agents are restricted to local contacts.
     pub(crate) returning: Option<Slot<Site>>,
 }
 
 impl DemandKey {
-    /// The demand of a contact as it stands, in its queue, with its media at a site.
+    /// Builds the key of a contact's current demand. `own` is the site of its media.
     pub(crate) fn of(contact: &Contact, queue: &Queue, own: &Site, level: u32) -> Self {
         let Contact { queue: slot, channel, step, site, spilled, .. } = *contact;
         let scope = Scope { own: site, spilled }.in_queue(queue);
@@ -94,20 +96,20 @@ impl DemandKey {
     }
 }
 
-/// One step with ids resolved.
+/// A routing step with its ids resolved to slots.
 #[derive(Clone)]
 struct Ring {
     skills: Vec<(Slot<Skill>, SkillLevel)>,
-    /// Sites it is open to; empty: all.
+    /// The eligible sites. Empty means all.
     sites: Vec<Slot<Site>>,
     extra_queues: Vec<Slot<Queue>>,
 }
 
-/// Requirements of a demand, ids resolved.
+/// A demand's requirements with their ids resolved to slots.
 #[derive(Clone)]
 pub(crate) struct Demand {
     queue: Slot<Queue>,
-    /// Steps up to the one reached.
+    /// The steps up to and including the current one.
     rings: Vec<Ring>,
     /// Requirements of the contacts themselves.
     own_skills: Vec<(Slot<Skill>, SkillLevel)>,
@@ -115,44 +117,46 @@ pub(crate) struct Demand {
     cut_off: Vec<Slot<Site>>,
     returning: Option<Slot<Site>>,
     pub(crate) strategy: Strategy,
-    /// Whether sites are chosen at the moment of the offer (shares, free capacity).
+    /// Whether the site is chosen at offer time (shares or free capacity).
     pub(crate) chooses_site: bool,
 }
 
-/// Fitness of an agent; smaller is better. Compared in the order of the fields.
+/// How well an agent fits a demand. Smaller is better, and fields are compared in order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Fit {
-    /// The earliest step fitted.
+    /// The earliest matching step.
     pub(crate) step: u8,
-    /// The grade of the queue for the agent.
+    /// The agent's grade for the queue.
     pub(crate) grade: Grade,
-    /// 0: the contact's own site, or sites do not matter; 1: another one.
+    /// 1 if the agent is at another site than the contact and that matters, otherwise 0.
     pub(crate) remote: u8,
-    /// For most-skilled queues: [`SKILL_SUM_MAX`] less the sum of levels.
+    /// For most-skilled queues, [`SKILL_SUM_MAX`] minus the sum of skill levels.
     pub(crate) skill_deficit: u16,
 }
 
-/// The largest sum of levels: 8 skills of the step and 8 of the contact, at level 10.
+/// The largest sum of skill levels: 8 step skills and 8 contact skills at level 10.
 pub(crate) const SKILL_SUM_MAX: u16 = 160;
 
-/// The rule that an agent breaks; the first one in the order of the variants.
+/// The reason why an agent is ineligible. The first applicable variant is reported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Misfit {
-    /// Works at a returning site, and the contact is at another site.
+    /// The agent is at a returning site, and the contact is at another site.
     LocalOnly,
-    /// Works at this site, whose phones cannot be reached from the contact's.
+    /// The agent is at this site, whose phones are unreachable from the contact's site.
     Unreachable(Slot<Site>),
-    /// Works at a site whose agents may not take it (yet).
+    /// The agent's site is not eligible, or not yet.
     Site,
-    /// Serves neither the queue nor one of the extra ones.
+    /// The agent serves neither the queue nor one of its extra queues.
     Queue,
-    /// Lacks this skill, or has too little of it.
+    /// The agent lacks this skill or the required level.
     Skill(Slot<Skill>),
 }
 
 impl Demand {
-    /// Resolves ids. Ids that are not there fit nobody: configuration refuses them, so this is
-    /// only met while several objects are being replaced.
+    /// Resolves a demand's ids to slots.
+    ///
+    /// A demand with an unknown id matches no agent. Configuration rejects such ids, so this occurs
+    /// only while several objects are being replaced.
     pub(crate) fn compile(
         key: &DemandKey,
         config: &QueueConfig,
@@ -194,7 +198,7 @@ impl Demand {
         }
     }
 
-    /// Fitness of agents of this kind; none: they may not take it.
+    /// Returns how well a supply class fits, or `None` if it is ineligible.
     pub(crate) fn fit(&self, supply: &SupplyKey) -> Option<Fit> {
         let remote = self.remote(supply)?;
         let own_sum = meets(&self.own_skills, supply).ok()?;
@@ -209,7 +213,7 @@ impl Demand {
         self.rings.iter().enumerate().find_map(fits)
     }
 
-    /// The rule that agents of this kind break, as the latest step sees it; none: they fit.
+    /// Returns why a supply class is ineligible at the latest step, or `None` if it fits.
     pub(crate) fn misfit(&self, supply: &SupplyKey) -> Option<Misfit> {
         if self.fit(supply).is_some() {
             return None;
@@ -233,12 +237,14 @@ impl Demand {
         }
     }
 
-    /// Whether the agents are restricted to the contacts of their site, and these contacts are at another site.
+    /// Returns whether the agents are restricted to their own site's contacts and these contacts
+    /// are at another site.
     fn is_foreign_to(&self, supply: &SupplyKey) -> bool {
         supply.local_only && self.returning != Some(supply.site)
     }
 
-    /// 1 if the agents work elsewhere than the contact would like; none: too far for now.
+    /// Returns 1 if the agents are remote to a local-first contact, 0 otherwise, or `None` if their
+    /// site is not allowed now.
     fn remote(&self, supply: &SupplyKey) -> Option<u8> {
         if self.is_foreign_to(supply) || self.cut_off.contains(&supply.site) {
             return None;
@@ -249,7 +255,7 @@ impl Demand {
         }
     }
 
-    /// The grade and the sum of required levels in one step.
+    /// Evaluates one step, returning the grade and the sum of levels in the required skills.
     fn fits_ring(&self, ring: &Ring, supply: &SupplyKey) -> Result<(Grade, u16), Misfit> {
         if !ring.sites.is_empty() && !ring.sites.contains(&supply.site) {
             return Err(Misfit::Site);
@@ -265,7 +271,7 @@ impl Demand {
     }
 }
 
-/// The sum of levels if all requirements are met; otherwise the first that is not.
+/// Returns the sum of skill levels if all requirements are met, or else the first unmet skill.
 fn meets(needed: &[(Slot<Skill>, SkillLevel)], supply: &SupplyKey) -> Result<u16, Slot<Skill>> {
     needed.iter().try_fold(0u16, |sum, (skill, least)| {
         let at = supply.skills.binary_search_by_key(skill, |(s, _)| *s).map_err(|_| *skill)?;

@@ -1,22 +1,22 @@
-//! Matching: which contact goes to which agent.
+//! Matching of contacts to agents.
 //!
-//! Agents of identical eligibility form a supply class, contacts of identical demand a demand
-//! class. Which classes fit, and how well, is worked out when a class first appears
-//! ([`fit`]); a decision then looks at the heads of classes, never at all agents or contacts.
+//! Agents with identical eligibility form a supply class, and contacts with identical demand form a
+//! demand class. The fit between classes is computed when a class first appears ([`fit`]). A
+//! decision then examines only the heads of classes, never all agents or contacts.
 //!
 //! ```text
 //! contact arrives:  its demand class → tiers (step, grade, site, skills) of supply classes
-//!                   → first tier with a free head → least key among the heads
-//! agent gets free:  its supply class → grades of demand classes → least place among the heads
+//!                   → first tier with an available head → smallest key among the heads
+//! agent frees up:   its supply class → grades of demand classes → earliest position among the heads
 //! ```
 //!
-//! Everything here follows from contacts, agents and configuration; it is rebuilt after a
-//! restore, and class numbers never leave this module. Each replica retires empty classes by itself and
-//! may have others than its peers. So nothing visible may depend on an empty class: the limit on
-//! distinct demands counts only those in which a contact waits.
+//! Everything here is derived from contacts, agents and configuration, and is rebuilt after a
+//! restore. Class numbers never leave this module. Each replica retires empty classes
+//! independently, so no observable behaviour may depend on an empty class; the limit on distinct
+//! demands counts only non-empty ones.
 //!
-//! Cost of a decision: one AND per 64 classes that fit, one comparison per class with a head.
-//! 500 classes: 8 words, at most 500 comparisons of 16 bytes that lie side by side.
+//! A decision costs one AND per 64 eligible classes and one comparison per non-empty class. For 500
+//! classes, that is 8 words and at most 500 comparisons of contiguous 16-byte keys.
 
 mod demand;
 pub(crate) mod fit;
@@ -46,7 +46,7 @@ pub(crate) use select::{Choice, SiteMemory, named};
 pub(crate) use supply::Standing;
 use supply::Supply;
 
-/// The part of the state that decisions read besides the classes.
+/// The part of the state that matching reads in addition to its classes.
 #[derive(Clone, Copy)]
 pub(crate) struct View<'a> {
     pub(crate) contacts: &'a Table<Contact>,
@@ -57,8 +57,8 @@ pub(crate) struct View<'a> {
     pub(crate) now: LogTime,
 }
 
-/// The view of a centre, borrowing only the tables, so that the matcher and the rest may change
-/// meanwhile.
+/// Builds a `View` that borrows only the centre's tables, so that the matcher and other fields can
+/// still be mutated.
 macro_rules! view {
     ($centre:ident) => {
         View {
@@ -73,12 +73,12 @@ macro_rules! view {
 }
 pub(crate) use view;
 
-/// A hash that stays on this replica.
+/// Computes a replica-local hash of a demand key.
 fn hash_of(key: &DemandKey) -> u64 {
     FixedState::with_seed(0).hash_one(key)
 }
 
-/// Classes that became empty, oldest first, each once.
+/// Classes that became empty, oldest first and without duplicates.
 #[derive(Clone, Default)]
 struct Empties {
     queue: VecDeque<u32>,
@@ -86,7 +86,8 @@ struct Empties {
 }
 
 impl Empties {
-    /// Notes an empty class; returns the one to look at for retirement, if there are many.
+    /// Records an empty class. If there are too many, returns the oldest as a candidate for
+    /// retirement.
     fn note(&mut self, number: u32) -> Option<u32> {
         let index = number as usize;
         if self.listed.len() <= index {
@@ -109,17 +110,17 @@ impl Empties {
     }
 }
 
-/// Classes of free agents and waiting contacts.
+/// The classes of available agents and waiting contacts.
 #[derive(Clone, Default)]
 pub(crate) struct Matcher {
     supply: Supply,
     supply_numbers: BTreeMap<SupplyKey, u32>,
     empty_supply: Empties,
     demands: Demands,
-    /// Numbers by the hash of the key: most contacts come with a demand that there is.
+    /// Class numbers by key hash. Most contacts arrive with an existing demand.
     demand_numbers: HashTable<u32>,
     empty_demands: Empties,
-    /// Contacts that wait for one busy agent, instead of in a class.
+    /// Contacts that wait for a busy preferred agent instead of in a class.
     for_agent: BTreeMap<Slot<Agent>, BTreeMap<QueuePosition, Slot<Contact>>>,
     waits_for: BTreeMap<Slot<Contact>, Slot<Agent>>,
 }
@@ -127,7 +128,8 @@ pub(crate) struct Matcher {
 impl Matcher {
     // -- Agents ---------------------------------------------------------------------------------
 
-    /// Puts an agent into the class of this key, not free for anything yet.
+    /// Puts an agent into the class for `key`. An agent who changes class starts with no open
+    /// media.
     pub(crate) fn classify(&mut self, agent: Slot<Agent>, key: SupplyKey) {
         if let Some(class) = self.supply.class_of(agent) {
             if self.supply.class(class).key == key {
@@ -142,7 +144,7 @@ impl Matcher {
         self.supply.join(agent, number);
     }
 
-    /// Takes an agent out of its class.
+    /// Removes an agent from its class.
     pub(crate) fn declassify(&mut self, agent: Slot<Agent>) {
         if let Some(left) = self.supply.leave(agent)
             && self.supply.class(left).members.is_empty()
@@ -152,7 +154,7 @@ impl Matcher {
         }
     }
 
-    /// Tells an agent's standing; the media that are free now and were not before.
+    /// Updates an agent's open media and rank. Returns whether any medium is newly open.
     pub(crate) fn stand(&mut self, agent: Slot<Agent>, standing: Standing) -> bool {
         let before = self.supply.standing(agent).media;
         self.supply.stand(agent, standing);
@@ -194,8 +196,8 @@ impl Matcher {
 
     // -- Contacts -------------------------------------------------------------------------------
 
-    /// Puts a waiting contact into the class of this key. The class's own list of requirements
-    /// comes back, for the contact to share.
+    /// Puts a waiting contact into the class for `key`. Returns the class's requirements list for
+    /// the contact to share.
     pub(crate) fn enter(
         &mut self,
         contact: Slot<Contact>,
@@ -211,7 +213,7 @@ impl Matcher {
         self.demands.class(number).key.requirements.clone()
     }
 
-    /// Lets a waiting contact wait for one agent only.
+    /// Makes a contact wait for one agent only.
     pub(crate) fn enter_for(
         &mut self,
         contact: Slot<Contact>,
@@ -222,7 +224,7 @@ impl Matcher {
         self.waits_for.insert(contact, agent);
     }
 
-    /// Takes a contact out of wherever it waits.
+    /// Removes a contact from its class or its preferred agent's list.
     pub(crate) fn leave(&mut self, contact: Slot<Contact>, place: QueuePosition) {
         if let Some(left) = self.demands.leave(contact, place) {
             if self.demands.class(left).waiting.is_empty()
@@ -240,33 +242,33 @@ impl Matcher {
         }
     }
 
-    /// The class of this key.
+    /// Looks up the class for `key`.
     fn demand_number(&self, key: &DemandKey) -> Option<u32> {
         let is_it = |number: &u32| self.demands.class(*number).key == *key;
         self.demand_numbers.find(hash_of(key), is_it).copied()
     }
 
-    /// Whether a contact waits for this agent only.
+    /// Returns whether any contact waits for this agent only.
     pub(crate) fn is_waited_for(&self, agent: Slot<Agent>) -> bool {
         self.for_agent.contains_key(&agent)
     }
 
-    /// Contacts that wait for this agent, first in line first.
+    /// Returns the contacts that wait for this agent, in queue order.
     pub(crate) fn waiting_for(&self, agent: Slot<Agent>) -> Vec<Slot<Contact>> {
         self.for_agent.get(&agent).map(|w| w.values().copied().collect()).unwrap_or_default()
     }
 
-    /// The agent this contact waits for, if it waits for one only.
+    /// Returns the only agent for whom this contact waits, if any.
     pub(crate) fn waits_for(&self, contact: Slot<Contact>) -> Option<Slot<Agent>> {
         self.waits_for.get(&contact).copied()
     }
 
-    /// Whether one more distinct demand would be too many.
+    /// Returns whether the limit on distinct demands is reached.
     pub(crate) fn is_full(&self) -> bool {
         self.demands.occupied >= limits::DEMAND_CLASSES_MAX
     }
 
-    /// Whether this demand would be too many.
+    /// Returns whether a contact with demand `key` would exceed the limit on distinct demands.
     pub(crate) fn is_full_for(&self, key: &DemandKey) -> bool {
         let waits = |n: u32| !self.demands.class(n).waiting.is_empty();
         self.is_full() && !self.demand_number(key).is_some_and(waits)
@@ -304,8 +306,8 @@ impl Matcher {
 
     // -- Configuration --------------------------------------------------------------------------
 
-    /// Forgets the classes in which nobody is: after a change of configuration they may be
-    /// wrong, after a deletion their slots may mean something else.
+    /// Drops the empty classes, which may be stale after a configuration change or refer to reused
+    /// slots after a deletion.
     pub(crate) fn forget_empty(&mut self) {
         while let Some(number) = self.empty_demands.pop() {
             self.retire_demand(number);
@@ -315,38 +317,38 @@ impl Matcher {
         }
     }
 
-    // -- On request -----------------------------------------------------------------------------
+    // -- Queries ----------------------------------------------------------------------------------
 
-    /// Works out anew the requirements of a demand.
+    /// Compiles a demand from scratch.
     pub(crate) fn demand_of(key: &DemandKey, view: View<'_>) -> Demand {
         let config = &view.queues.get(key.queue).config;
         Demand::compile(key, config, view.queues, view.sites, view.skills)
     }
 
-    /// Those who are logged in, by what they are eligible for, in no order that means anything.
+    /// Iterates over the supply classes and their logged-in agents, in arbitrary order.
     pub(crate) fn supply_classes(&self) -> impl Iterator<Item = (&SupplyKey, &[Slot<Agent>])> {
         let classes = self.supply.numbers().map(|number| self.supply.class(number));
         classes.map(|class| (&class.key, &*class.members))
     }
 
-    // -- For checks -----------------------------------------------------------------------------
+    // -- Invariant checks -------------------------------------------------------------------------
 
-    /// An agent's standing as last told.
+    /// Returns an agent's last recorded availability and rank.
     pub(crate) fn standing_of(&self, agent: Slot<Agent>) -> Standing {
         self.supply.standing(agent)
     }
 
-    /// The key of the agent's class; none: in no class.
+    /// Returns the key of the agent's class, if any.
     pub(crate) fn supply_key_of(&self, agent: Slot<Agent>) -> Option<&SupplyKey> {
         Some(&self.supply.class(self.supply.class_of(agent)?).key)
     }
 
-    /// The key of the contact's class; none: in no class.
+    /// Returns the key of the contact's class, if any.
     pub(crate) fn demand_key_of(&self, contact: Slot<Contact>) -> Option<&DemandKey> {
         Some(&self.demands.class(self.demands.class_of(contact)?).key)
     }
 
-    /// In how many places a contact waits, where it stands under its own place.
+    /// Returns the number of lists that contain the contact at position `place`.
     pub(crate) fn places_of(&self, contact: Slot<Contact>, place: QueuePosition) -> usize {
         let stands =
             |line: &BTreeMap<QueuePosition, Slot<Contact>>| line.get(&place) == Some(&contact);

@@ -1,9 +1,8 @@
-//! Numbers for classes, reused after a class is gone.
+//! Reusable numbers for classes.
 
 use alloc::vec::Vec;
 
-/// A list in which places that become vacant are filled first. The number of a place is known to
-/// this replica only.
+/// A slab that fills vacant entries first. Its numbers are local to this replica.
 #[derive(Clone)]
 pub(super) struct Numbered<T> {
     places: Vec<Option<T>>,
@@ -17,10 +16,12 @@ impl<T> Default for Numbered<T> {
 }
 
 impl<T> Numbered<T> {
-    /// The item that has a number.
+    /// Returns the item with this number.
     ///
     /// # Panics
-    /// If nothing has this number: numbers are only held by what is removed together with it.
+    ///
+    /// Panics if the number is vacant. All references to a number are removed together with its
+    /// item.
     pub(super) fn get(&self, number: u32) -> &T {
         match &self.places[number as usize] {
             Some(item) => item,
@@ -28,10 +29,11 @@ impl<T> Numbered<T> {
         }
     }
 
-    /// The same, to be changed.
+    /// Returns the item with this number mutably.
     ///
     /// # Panics
-    /// As [`Numbered::get`].
+    ///
+    /// Panics like [`Numbered::get`].
     pub(super) fn get_mut(&mut self, number: u32) -> &mut T {
         match &mut self.places[number as usize] {
             Some(item) => item,
@@ -39,7 +41,7 @@ impl<T> Numbered<T> {
         }
     }
 
-    /// Adds; the number, and whether no other ever had it.
+    /// Adds an item. Returns its number and whether that number has never been used before.
     pub(super) fn add(&mut self, item: T) -> (u32, bool) {
         if let Some(number) = self.vacant.pop() {
             self.places[number as usize] = Some(item);
@@ -49,10 +51,11 @@ impl<T> Numbered<T> {
         (self.places.len() as u32 - 1, true)
     }
 
-    /// Takes an item out; its number may be given again.
+    /// Removes an item, freeing its number for reuse.
     ///
     /// # Panics
-    /// As [`Numbered::get`].
+    ///
+    /// Panics like [`Numbered::get`].
     pub(super) fn remove(&mut self, number: u32) -> T {
         let Some(item) = self.places[number as usize].take() else {
             unreachable!("a class that is gone is referred to");
@@ -61,7 +64,7 @@ impl<T> Numbered<T> {
         item
     }
 
-    /// The numbers in use, as they are now.
+    /// Returns a snapshot of the numbers in use.
     pub(super) fn numbers(&self) -> impl Iterator<Item = u32> + use<T> {
         let used = (0u32..).zip(&self.places).filter(|(_, item)| item.is_some());
         used.map(|(number, _)| number).collect::<Vec<_>>().into_iter()

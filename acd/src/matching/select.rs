@@ -1,4 +1,4 @@
-//! Decisions: the best agent for a contact, the best contact for an agent.
+//! Routing decisions: the best agent for a contact, and the best contact for an agent.
 
 use alloc::vec::Vec;
 
@@ -16,16 +16,16 @@ use crate::queue::{Queue, SiteCredit};
 use crate::site::Site;
 use crate::table::Slot;
 
-/// The agent for a contact, and the reasons.
+/// The agent selected for a contact, and the reasons.
 #[derive(Clone, Debug)]
 pub(crate) struct Choice {
     pub(crate) agent: Slot<Agent>,
     pub(crate) reason: OfferReason,
-    /// Memory that the choice of a site leaves behind in the queue.
+    /// The site selection state to store in the queue.
     pub(crate) site_memory: Option<SiteMemory>,
 }
 
-/// Memory of a queue of its choices of sites.
+/// The state that a queue keeps between site selections.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum SiteMemory {
     Credits(Vec<SiteCredit>),
@@ -33,7 +33,7 @@ pub(crate) enum SiteMemory {
 }
 
 impl Matcher {
-    /// The best free agent for a waiting contact.
+    /// Returns the best available agent for a waiting contact.
     pub(crate) fn best_agent(&self, contact: Slot<Contact>, view: View<'_>) -> Option<Choice> {
         if let Some(agent) = self.waits_for(contact) {
             return self.preferred_choice(agent, contact, view);
@@ -41,7 +41,7 @@ impl Matcher {
         self.best_in_class(self.demands.class(self.demands.class_of(contact)?), contact, view)
     }
 
-    /// The same for a contact with the demand of a class, for benchmarks.
+    /// Like `best_agent`, for a contact with demand `key`. For benchmarks.
     pub(crate) fn probe_best_agent(
         &self,
         key: &DemandKey,
@@ -66,13 +66,13 @@ impl Matcher {
         Some(Choice { agent, reason: reason(&class.demand, fit, site, key), site_memory: None })
     }
 
-    /// The best contact for an agent who has something free. Whether that agent is also the best
-    /// for the contact is another question.
+    /// Returns the best contact for an available agent. The agent is not necessarily the best for
+    /// that contact.
     pub(crate) fn best_contact(&self, agent: Slot<Agent>, view: View<'_>) -> Option<Slot<Contact>> {
         self.best_contact_of(agent, self.supply.standing(agent).media, view)
     }
 
-    /// The best contact of these media for an agent.
+    /// Returns the best contact in `media` for an agent.
     pub(crate) fn best_contact_of(
         &self,
         agent: Slot<Agent>,
@@ -94,7 +94,7 @@ impl Matcher {
                 continue;
             };
             let found = if self.excludes(*contact, agent, view) {
-                // Rare: somebody at a head does not want this agent. Look behind the heads.
+                // Rare: the head contact excludes this agent, so search behind the heads.
                 let heads = self.demands.heads(demands, media);
                 let behind = heads.filter_map(|(number, _)| {
                     let mut waiting = self.demands.class(number).waiting.iter();
@@ -109,7 +109,7 @@ impl Matcher {
                 break;
             }
         }
-        // Those who wait for this agent only stand among the others by grade and place.
+        // Contacts that wait only for this agent compete with the others by grade and position.
         for (place, contact) in self.for_agent.get(&agent).into_iter().flatten() {
             let waiting = view.contacts.get(*contact);
             let grade = named_grade(view.agents.get(agent), view.queues.get(waiting.queue));
@@ -124,7 +124,7 @@ impl Matcher {
         best.map(|(_, _, contact)| contact)
     }
 
-    /// Whether the contact's wish for this agent can be met now.
+    /// Selects the contact's preferred agent if that agent is available now.
     fn preferred_choice(
         &self,
         agent: Slot<Agent>,
@@ -142,7 +142,8 @@ impl Matcher {
         !contact.past_offers.is_empty() && contact.excludes(view.agents.get(agent).id(), view.now)
     }
 
-    /// The first tier with a free agent, and the best one in it; of one site only, if it says.
+    /// Returns the best agent in the first tier that has an available one, optionally restricted to
+    /// `site`.
     fn best_in_tiers(
         &self,
         class: &DemandClass,
@@ -170,8 +171,8 @@ impl Matcher {
         None
     }
 
-    /// For queues whose policy chooses the site when the offer is made: the best step and grade
-    /// that anybody free has; then the site; then the best agent there.
+    /// Selects an agent for a queue that chooses the site at offer time: first the best available
+    /// step and grade, then the site, then the best agent at that site.
     fn choose_site_and_agent(
         &self,
         class: &DemandClass,
@@ -184,7 +185,7 @@ impl Matcher {
         let medium = class.medium();
         let policy = &view.queues.get(class.key.queue).config.site_policy;
         let most_room = matches!(policy, SitePolicy::FreeCapacity { .. });
-        // Free agents of that rank by site: of each class those who have least to do.
+        // Available agents of that rank by site, counting only the least loaded in each class.
         let mut free: Vec<(Slot<Site>, u32)> = Vec::new();
         let mut least = u8::MAX;
         for (_, supplies) in class.tiers.iter().filter(|(f, _)| (f.step, f.grade) == rank) {
@@ -200,8 +201,8 @@ impl Matcher {
                 } else {
                     (load(head), supply.free_count(medium, load(head)))
                 };
-                // Where there is most room is told by those alone who have least to do of all: nobody with
-                // work comes before an equal without.
+                // Free capacity counts only the least loaded agents overall, so that a loaded agent
+                // never precedes an equal, idle one.
                 if most_room && has > least {
                     continue;
                 }
@@ -226,8 +227,9 @@ impl Matcher {
     }
 }
 
-/// Chooses among sites (by id, each with its free agents); the position of the chosen one, what
-/// the queue should remember, and the name of the rule.
+/// Chooses among `candidates`, which are sites sorted by id with their counts of available agents.
+///
+/// Returns the chosen index, the state for the queue to store, and the rule applied.
 fn choose_site(
     queue: &Queue,
     candidates: &[(&SiteId, u32, Slot<Site>)],
@@ -237,8 +239,8 @@ fn choose_site(
             Some((0, None, SiteChoice::Any)).filter(|_| !candidates.is_empty())
         }
         SitePolicy::Shares(shares) => {
-            // Smooth weighted round robin among the listed sites that have somebody free; a site
-            // that is not listed is used when none of those has.
+            // Smooth weighted round robin among the listed sites with an available agent. An
+            // unlisted site is used only if there is none.
             let share = |site: &SiteId| shares.iter().find(|(s, _)| s == site).map(|(_, n)| *n);
             let listed = || {
                 candidates
@@ -287,7 +289,7 @@ fn choose_site(
     }
 }
 
-/// The reason for the site where no choice was made.
+/// Returns the reason for the site when no site policy chose it.
 fn site_choice(class: &DemandClass, fit: Fit) -> SiteChoice {
     match (class.key.scope, fit.remote) {
         (None, _) => SiteChoice::Any,
@@ -296,7 +298,7 @@ fn site_choice(class: &DemandClass, fit: Fit) -> SiteChoice {
     }
 }
 
-/// The winning keys.
+/// Builds the routing criteria of the selected agent.
 fn reason(demand: &Demand, fit: Fit, site: SiteChoice, key: LaneKey) -> OfferReason {
     let key = match demand.strategy {
         Strategy::MostSkilled => u64::from(SKILL_SUM_MAX - fit.skill_deficit),
@@ -306,7 +308,7 @@ fn reason(demand: &Demand, fit: Fit, site: SiteChoice, key: LaneKey) -> OfferRea
     OfferReason { preferred: false, step, grade, site, strategy: demand.strategy, key }
 }
 
-/// The keys of an agent who was named.
+/// Builds the routing criteria for an explicitly named agent.
 pub(crate) fn named(agent: Slot<Agent>, contact: Slot<Contact>, view: View<'_>) -> OfferReason {
     let (agent, contact) = (view.agents.get(agent), view.contacts.get(contact));
     OfferReason {
@@ -319,7 +321,7 @@ pub(crate) fn named(agent: Slot<Agent>, contact: Slot<Contact>, view: View<'_>) 
     }
 }
 
-/// The grade of a queue for an agent who was named: the agent's own, or the last one.
+/// Returns a named agent's grade for `queue`, or the worst grade if the agent does not serve it.
 fn named_grade(agent: &Agent, queue: &Queue) -> Grade {
     let serves = agent.queues().iter().find(|a| a.queue == *queue.id());
     serves.map_or(Grade::NAMED, |a| a.grade)

@@ -1,8 +1,8 @@
-//! Free agents, by class.
+//! Available agents, grouped into supply classes.
 //!
-//! A *lane* is one medium under one order. In each class the free agents stand in a tree per
-//! lane that anybody needs; across classes each lane has a dense array of the heads, so that a
-//! decision reads neighbouring words instead of chasing trees.
+//! A *lane* is one medium under one ordering. Each class keeps its available agents in one tree per
+//! lane in use. Across classes, each lane has a dense array of the trees' heads, so that a decision
+//! reads contiguous words instead of traversing trees.
 
 use alloc::{boxed::Box, collections::BTreeMap, vec::Vec};
 
@@ -14,7 +14,7 @@ use crate::channel::{Media, Medium};
 use crate::config::{Grade, Strategy};
 use crate::table::Slot;
 
-/// Order of free agents.
+/// An ordering of available agents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum LaneOrder {
     Idle = 0,
@@ -25,14 +25,14 @@ pub(super) enum LaneOrder {
 const ORDERS: usize = 3;
 const LANES: usize = Medium::COUNT * ORDERS;
 
-/// One medium under one order.
+/// One medium under one ordering.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Lane(u8);
 
 impl Lane {
     pub(super) fn new(medium: Medium, strategy: Strategy) -> Self {
         let order = match strategy {
-            // Among equally skilled agents the longest idle is next.
+            // Among equally skilled agents, the longest idle is next.
             Strategy::LongestIdle | Strategy::MostSkilled => LaneOrder::Idle,
             Strategy::LeastOccupied => LaneOrder::Occupied,
             Strategy::RoundRobin => LaneOrder::RoundRobin,
@@ -49,42 +49,45 @@ impl Lane {
     }
 }
 
-/// Sorts free agents: how much they have to do, the strategy's value, then idle since. No two agents are idle
-/// since the same number, so nothing more is needed. All in one number, for a decision compares many. The load has
-/// the uppermost byte, which neither occupancy nor any number drawn needs.
+/// The sort key of an available agent: load, then the strategy's value, then the idle sequence
+/// number.
+///
+/// Idle sequence numbers are unique, so there are no ties. The key is packed into one integer
+/// because a decision compares many. The load takes the top byte, which neither occupancy nor a
+/// sequence number needs.
 pub(super) type LaneKey = u128;
 
 const LOAD_SHIFT: u32 = 120;
 const VALUE_SHIFT: u32 = 64;
 
-/// The strategy's value in a key.
+/// Extracts the strategy's value from a key.
 pub(super) fn value(key: LaneKey) -> u64 {
     ((key & ((1 << LOAD_SHIFT) - 1)) >> VALUE_SHIFT) as u64
 }
 
-/// The load of an agent, in a key.
+/// Extracts the agent's load from a key.
 pub(super) fn load(key: LaneKey) -> u8 {
     (key >> LOAD_SHIFT) as u8
 }
 
-/// The free agents of a class in one lane, best first.
+/// The available agents of a class in one lane, best first.
 type FreeAgents = BTreeMap<LaneKey, Slot<Agent>>;
 
-/// Not a key: larger than all.
+/// Sentinel key for an empty class. Larger than every real key.
 const NOBODY: LaneKey = LaneKey::MAX;
 
-/// The part of an agent that the matcher knows.
+/// An agent's availability and rank, as known to the matcher.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Standing {
-    /// Media of which the agent can take one more now.
+    /// Media in which the agent can take another contact now.
     pub(crate) media: Media,
-    /// Contacts and wrap-ups at hand; 0 where that makes no difference.
+    /// Number of current contacts and wrap-ups, or 0 if load is not considered.
     pub(crate) load: u8,
-    /// Idle since this number.
+    /// The sequence number at which the agent became idle.
     pub(crate) idle: u64,
-    /// Occupancy in millionths, frozen.
+    /// Occupancy in parts per million, as of becoming idle.
     pub(crate) occupancy: u32,
-    /// Number of the last offer.
+    /// Sequence number of the last offer.
     pub(crate) last_offer: u64,
 }
 
@@ -101,21 +104,21 @@ impl Standing {
     }
 }
 
-/// Agents who are equal but for their standing.
+/// Agents that are interchangeable for routing, apart from their current load and idle time.
 #[derive(Clone)]
 pub(super) struct SupplyClass {
     pub(super) key: SupplyKey,
-    /// All agents of the class, free or not, in no particular order.
+    /// All agents of the class, available or not, in no particular order.
     pub(super) members: Vec<Slot<Agent>>,
-    /// Bit per lane that some demand needs.
+    /// One bit for each lane that a demand needs.
     needed: u16,
-    /// Free agents by lane.
+    /// Available agents by lane.
     free: [Option<Box<FreeAgents>>; LANES],
-    /// Whether some demand needs `free_count`.
+    /// Whether any demand needs `free_count`.
     is_counted: bool,
-    /// Number of agents who can take one more of each medium, by how much they have to do.
+    /// For each medium, the number of available agents by load.
     free_count: [Vec<u32>; Medium::COUNT],
-    /// Demands they may take, by the grade they have for them, best first.
+    /// The demands that the class may take, best grade first.
     pub(super) demands: Tiers<Grade>,
 }
 
@@ -132,18 +135,18 @@ impl SupplyClass {
         }
     }
 
-    /// Free agents of a lane, best first.
+    /// Iterates over the available agents of a lane, best first.
     pub(super) fn in_order(&self, lane: Lane) -> impl Iterator<Item = (LaneKey, Slot<Agent>)> {
         let tree = self.free[lane.index()].as_ref();
         tree.into_iter().flat_map(|t| t.iter()).map(|(key, agent)| (*key, *agent))
     }
 
-    /// The best free agent of a lane.
+    /// Returns the best available agent of a lane.
     pub(super) fn first(&self, lane: Lane) -> Option<Slot<Agent>> {
         self.free[lane.index()].as_ref()?.first_key_value().map(|(_, agent)| *agent)
     }
 
-    /// Number of agents with so much to do who can take one more of a medium.
+    /// Returns the number of agents with `load` who can take another contact of `medium`.
     pub(super) fn free_count(&self, medium: Medium, load: u8) -> u32 {
         self.free_count[medium.index()].get(usize::from(load)).copied().unwrap_or(0)
     }
@@ -157,11 +160,11 @@ impl SupplyClass {
     }
 }
 
-/// Position of an agent.
+/// An agent's membership of a class.
 #[derive(Clone, Copy)]
 struct Membership {
     class: u32,
-    /// Position in the class's members.
+    /// Index in the class's `members`.
     position: u32,
     standing: Standing,
 }
@@ -177,7 +180,7 @@ struct Heads {
 #[derive(Clone, Default)]
 pub(super) struct Supply {
     classes: Numbered<SupplyClass>,
-    /// Agents' places, by slot.
+    /// The membership of each agent, by slot.
     at: Vec<Option<Membership>>,
     heads: [Heads; LANES],
 }
@@ -191,7 +194,7 @@ impl Supply {
         self.classes.get_mut(number)
     }
 
-    /// Adds a class; its links are the caller's business.
+    /// Adds a class. The caller must link it to demand classes.
     pub(super) fn add(&mut self, key: SupplyKey) -> u32 {
         let (number, is_new) = self.classes.add(SupplyClass::new(key));
         if is_new {
@@ -202,29 +205,29 @@ impl Supply {
         number
     }
 
-    /// Removes a class without members.
+    /// Removes an empty class.
     pub(super) fn remove(&mut self, number: u32) -> SupplyKey {
         let class = self.classes.remove(number);
         debug_assert!(class.members.is_empty());
         class.key
     }
 
-    /// Numbers of the classes there are.
+    /// Iterates over the class numbers in use.
     pub(super) fn numbers(&self) -> impl Iterator<Item = u32> + use<> {
         self.classes.numbers()
     }
 
-    /// The class an agent is in.
+    /// Returns an agent's class.
     pub(super) fn class_of(&self, agent: Slot<Agent>) -> Option<u32> {
         self.at.get(agent.index())?.map(|m| m.class)
     }
 
-    /// The agent's standing as last told.
+    /// Returns an agent's last recorded availability and rank.
     pub(super) fn standing(&self, agent: Slot<Agent>) -> Standing {
         self.at.get(agent.index()).copied().flatten().map_or(Standing::default(), |m| m.standing)
     }
 
-    /// Puts an agent who is in no class into this one, not free for anything yet.
+    /// Adds an unclassified agent to `class`, with no open media yet.
     pub(super) fn join(&mut self, agent: Slot<Agent>, class: u32) {
         if self.at.len() <= agent.index() {
             self.at.resize(agent.index() + 1, None);
@@ -237,7 +240,7 @@ impl Supply {
             Some(Membership { class, position, standing: Standing::default() });
     }
 
-    /// Takes an agent out; the number of the class that was left.
+    /// Removes an agent and returns the class that it left.
     pub(super) fn leave(&mut self, agent: Slot<Agent>) -> Option<u32> {
         self.stand(agent, Standing::default());
         let membership = self.at.get_mut(agent.index())?.take()?;
@@ -251,7 +254,7 @@ impl Supply {
         Some(membership.class)
     }
 
-    /// Tells an agent's standing.
+    /// Updates an agent's availability and rank.
     pub(super) fn stand(&mut self, agent: Slot<Agent>, standing: Standing) {
         let Some(Some(membership)) = self.at.get_mut(agent.index()) else {
             return;
@@ -304,7 +307,7 @@ impl Supply {
         heads.filled.set(number, head.is_some());
     }
 
-    /// Makes sure that a class keeps this lane.
+    /// Ensures that a class maintains `lane`.
     pub(super) fn need(&mut self, number: u32, lane: Lane) {
         let class = self.class_mut(number);
         if class.needed & (1 << lane.0) != 0 {
@@ -319,7 +322,7 @@ impl Supply {
         }
     }
 
-    /// Makes sure that a class counts its free agents: demands need it for which a site is chosen.
+    /// Ensures that a class counts its available agents, as demands with a site policy require.
     pub(super) fn need_counts(&mut self, number: u32) {
         if core::mem::replace(&mut self.class_mut(number).is_counted, true) {
             return;
@@ -332,8 +335,8 @@ impl Supply {
         }
     }
 
-    /// The first of `tiers` that has somebody free in this lane, and of its classes the one whose best free agent is
-    /// best.
+    /// Returns the class with the best available agent in the first of `tiers` that has one in
+    /// `lane`.
     pub(super) fn best(&self, tiers: &Tiers<Fit>, lane: Lane) -> Option<(Fit, u32, LaneKey)> {
         let heads = &self.heads[lane.index()];
         let (fit, classes) = tiers.first_in(&heads.filled)?;
@@ -341,7 +344,7 @@ impl Supply {
         Some((fit, number, key))
     }
 
-    /// Those of `classes` that have somebody free in this lane, with the key of the best.
+    /// Iterates over the `classes` with an available agent in `lane`, each with its best key.
     pub(super) fn heads<'a>(
         &'a self,
         classes: Members<'a, Fit>,
@@ -352,7 +355,7 @@ impl Supply {
     }
 }
 
-/// The lanes of a bit mask.
+/// Iterates over the lanes in a bit mask.
 fn lanes(mut mask: u16) -> impl Iterator<Item = Lane> {
     core::iter::from_fn(move || {
         if mask == 0 {

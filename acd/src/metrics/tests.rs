@@ -16,7 +16,7 @@ fn per_mille(c: &QueueCounters) -> [Option<u64>; 4] {
 }
 
 #[test]
-fn the_four_service_levels_agree_with_the_published_vectors() {
+fn service_levels_match_published_vectors() {
     let c = interval(70, 10, 20, 0);
     assert_eq!(per_mille(&c), [Some(778), Some(700), Some(800), Some(778)]);
     let c = interval(70, 10, 20, 5);
@@ -34,7 +34,7 @@ fn nothing_divides_by_zero() {
 }
 
 #[test]
-fn a_block_counts_where_waiting_ended_and_starts_over_with_interval_and_day() {
+fn block_rolls_over_with_interval_and_day() {
     let settings = Settings::default();
     let mut block = Block::<AgentCounters>::default();
     let day = 86_400_000;

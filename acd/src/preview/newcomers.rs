@@ -1,5 +1,5 @@
-//! What would become of customers who are not there yet: each queue is asked whom it admits, before the commands and after
-//! them.
+//! Predicts the handling of future arrivals by comparing each queue's admission before and after
+//! the commands.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec;
@@ -13,24 +13,26 @@ use crate::config::Overflow;
 use crate::event::Event;
 use crate::ids::QueueId;
 
-/// For each queue, what becomes of a customer who comes by each of its channels.
+/// The admission outcome for each queue and channel.
 pub(super) type Doors = BTreeMap<QueueId, Vec<(Channel, Overflow)>>;
 
-/// What would become of customers who come to a queue.
+/// The predicted handling of new arrivals in a queue.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Newcomers {
     /// The queue.
     pub queue: QueueId,
-    /// The channels by which they come. Empty: it is the same for all. Callbacks count only where a queue takes nothing else.
+    /// The channels concerned, or empty for all. Callbacks are considered only if the queue takes
+    /// nothing else.
     pub channels: Vec<Channel>,
-    /// What becomes of them. The queue in which they wait may be this one.
+    /// How the arrivals are handled. `Overflow::Queue` may name this queue itself.
     pub fate: Overflow,
 }
 
 impl Preview {
-    /// What would become of those who come next, by queue: where a queue closes, where one that is reopened is
-    /// full or outside its hours, and where it is not as before. A queue that closes also turns away those whom another
-    /// one would send to it.
+    /// Returns the predicted handling of new arrivals for each queue that closes, that reopens
+    /// while full or outside its hours, or whose admission changes.
+    ///
+    /// A queue that closes also rejects the contacts that other queues would overflow to it.
     pub fn newcomers(&self) -> Vec<Newcomers> {
         let stays_shut = |queue: &QueueId| {
             let slot = self.centre.queues.find(queue.as_str());
@@ -67,7 +69,7 @@ impl Centre {
                 Admission::AsCallback(_) => Overflow::Callback,
                 Admission::Nowhere(_) => Overflow::Reject,
             };
-            // Mostly callbacks are what callers become, and no way in of their own.
+            // Callbacks usually result from calls and are not an entry channel of their own.
             let all = queue.config.channels;
             let ways = Some(all.without(Channel::Callback)).filter(|ways| !ways.is_empty());
             (queue.id().clone(), ways.unwrap_or(all).iter().map(|it| (it, fate(it))).collect())
@@ -77,7 +79,7 @@ impl Centre {
 }
 
 impl Newcomers {
-    /// One for each fate at a door.
+    /// Groups a queue's channels by admission outcome.
     fn at(queue: &QueueId, door: &[(Channel, Overflow)]) -> Vec<Self> {
         let mut all: Vec<Self> = Vec::new();
         for (channel, fate) in door.iter().cloned() {

@@ -1,4 +1,4 @@
-//! Commands for the cluster, its sites, and drills.
+//! Sample cluster, site and drill commands.
 
 use alloc::{vec, vec::Vec};
 

@@ -1,4 +1,4 @@
-//! Commands for the configuration, and what they configure.
+//! Sample configuration commands and objects.
 
 use alloc::{vec, vec::Vec};
 use core::net::IpAddr;
@@ -127,7 +127,7 @@ pub(super) fn config() -> Vec<ConfigCommand> {
     samples
 }
 
-/// Objects with everything, or with as little as there can be.
+/// Returns objects that are fully populated if `set`, and minimal otherwise.
 fn wholes(set: bool) -> [Object; 8] {
     let billing = WholeQueue::from(QueueConfig::new(queue(), label()));
     let callbacks =
@@ -168,7 +168,7 @@ fn wholes(set: bool) -> [Object; 8] {
     ]
 }
 
-/// A page in a frame, or a question.
+/// Returns screen pop rules with either a framed page or a CRM lookup.
 fn card(is_page: bool) -> CardRules {
     let url = CardUrl::new("https://crm.example/?phone={from}").unwrap();
     let page = is_page.then_some(CardPage { url, framed: true, by_hand: true });
@@ -178,7 +178,7 @@ fn card(is_page: bool) -> CardRules {
     CardRules { page, look_up }
 }
 
-/// A webhook with everything, or with as little as there can be.
+/// Returns a webhook that is fully populated if `limited`, and minimal otherwise.
 fn webhook(limited: bool) -> WebhookConfig {
     let addresses = ["10.1.2.3", "fd00::1"].map(|address| address.parse::<IpAddr>().unwrap());
     WebhookConfig {
@@ -204,7 +204,7 @@ fn webhook_progress() -> WebhookProgress {
     }
 }
 
-/// A break with everything, or a disposition.
+/// Returns a fully populated break reason code, or a disposition code.
 fn choice(is_break: bool) -> Choice {
     let names = ["en", "uk"]
         .map(|language| Translation { language: Language::new(language).unwrap(), name: label() });
@@ -219,7 +219,7 @@ fn choice(is_break: bool) -> Choice {
     }
 }
 
-/// Queues that between them use every alternative.
+/// Returns queues that together cover every variant.
 fn queue_configs() -> Vec<QueueConfig> {
     let policies = [
         SitePolicy::Any,

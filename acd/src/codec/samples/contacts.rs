@@ -1,4 +1,4 @@
-//! Commands of front ends and agents.
+//! Sample ingress and agent commands.
 
 use alloc::{vec, vec::Vec};
 

@@ -1,4 +1,4 @@
-//! At least one sample of every command, with every optional part present and absent.
+//! At least one sample of every command, with every optional field both present and absent.
 
 mod cluster;
 mod config;
@@ -30,7 +30,7 @@ use crate::time::Millis;
 
 macro_rules! groups {
     ($($group:ident($inner:ident)),+ $(,)?) => {
-        /// The names of all commands. A new one fails a test until it has a sample.
+        /// Returns the names of all commands. A new command fails a test until it has a sample.
         pub(super) fn variants() -> Vec<&'static str> {
             [$($inner::VARIANTS),+].concat()
         }
@@ -49,7 +49,7 @@ groups! {
     Duty(DutyCommand),
 }
 
-/// The command that counts: with every part present.
+/// Returns an enqueue submission with its optional fields set.
 pub(super) fn enqueue() -> Submission {
     let command = ContactCommand::Enqueue(Enqueue {
         contact: contact(),
@@ -76,7 +76,7 @@ pub(super) fn enqueue() -> Submission {
     }
 }
 
-/// All samples, each group with and without request and reason.
+/// Returns all sample commands, each with and without a request and reason.
 pub(super) fn submissions() -> Vec<Submission> {
     let mut commands: Vec<Command> = Vec::new();
     commands.extend(cluster().into_iter().map(Command::from));

@@ -1,4 +1,4 @@
-//! Commands for identities, sessions, elevations and alarms.
+//! Sample commands for identities, sessions, elevations and alarms.
 
 use alloc::{vec, vec::Vec};
 

@@ -1,4 +1,4 @@
-//! Records of contacts, agents and administration.
+//! Sample contact, agent and audit records.
 
 use alloc::{boxed::Box, vec, vec::Vec};
 
@@ -18,7 +18,7 @@ use crate::time::{LogTime, Millis};
 use crate::trail::AuditLink;
 use crate::way::{CarryOver, Happened, Moment, OpenWrapUp, Passage, Passages, Plain, WithAgent};
 
-/// A contact with every part present, and one with as little as there can be.
+/// Returns a fully populated contact record and a minimal one.
 pub(crate) fn contact_records() -> Vec<ContactRecord> {
     let abandoned = ContactRecord {
         contact: contact(),
@@ -61,7 +61,7 @@ pub(crate) fn contact_records() -> Vec<ContactRecord> {
         token: Some(TOKEN),
         outcome: Outcome::Handled,
         answered: Some(STAMP),
-        // Worked out, so it may lie after the last possible stamp.
+        // Computed, so it may exceed the maximum timestamp.
         closed: LogTime(u64::MAX),
         talk: Millis(u64::MAX),
         hold: Millis(1),
@@ -83,7 +83,7 @@ pub(crate) fn contact_records() -> Vec<ContactRecord> {
     vec![handled, abandoned]
 }
 
-/// Everything that can happen on the way of a contact.
+/// Returns one of every kind of history event.
 fn moments() -> Vec<Moment> {
     use Happened as H;
     let mut all = vec![
@@ -111,7 +111,7 @@ fn moments() -> Vec<Moment> {
     (0_u64..).zip(all).map(after).collect()
 }
 
-/// A part of a long way with every part present, and one with as little as there can be.
+/// Returns a minimal history chunk and a fully populated one.
 pub(crate) fn passages() -> Vec<Passage> {
     let first = Passage {
         arrived: STAMP,
@@ -134,7 +134,7 @@ pub(crate) fn passages() -> Vec<Passage> {
     vec![first, next]
 }
 
-/// The summary of the first part of a long way.
+/// Returns a summary of a long history's earlier chunks.
 fn passed() -> Passages {
     let with = WithAgent {
         agent: agent(),
@@ -162,7 +162,7 @@ fn passed() -> Passages {
     Passages { moments: 32, queues, agents, sites, carried }
 }
 
-/// Every state of an agent, set by themselves and by a supervisor.
+/// Returns a record of every agent state, some set by the agent and some by a supervisor.
 pub(crate) fn agent_records() -> Vec<AgentRecord> {
     let states = [
         AgentState::Ready,
@@ -180,7 +180,7 @@ pub(crate) fn agent_records() -> Vec<AgentRecord> {
     [None, Some(principal()), None].into_iter().zip(states).map(record).collect()
 }
 
-/// Every command in the audit trail, with every optional part present and absent.
+/// Returns an audit entry for every command, with every optional field both present and absent.
 pub(crate) fn audit_records() -> Vec<AuditRecord> {
     let record = |submission: Submission| AuditRecord {
         at: STAMP,

@@ -1,4 +1,4 @@
-//! The ids, texts and numbers that samples are made of.
+//! The ids, strings and numbers used in samples.
 
 use alloc::vec;
 
