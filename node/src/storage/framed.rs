@@ -144,7 +144,6 @@ pub(crate) fn number(bytes: &[u8], what: &str) -> Result<u128, String> {
     Ok(u128::from_be_bytes(bytes))
 }
 
-
 /// Returns `folder/name`, or just `name` if `folder` is empty (the root).
 pub(crate) fn path(folder: &str, name: &str) -> String {
     if folder.is_empty() { name.into() } else { format!("{folder}/{name}") }

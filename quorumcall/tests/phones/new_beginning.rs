@@ -6,8 +6,7 @@ use crate::centre::{CENTRE, Centre};
 use crate::{kyiv, talk};
 
 #[test]
-fn connector_survives_recovery_and_restore_without_restart()
- {
+fn connector_survives_recovery_and_restore_without_restart() {
     with_asterisk(async || {
         let mut centre = Centre::with_three_nodes("new-beginning", CENTRE);
         let kyiv = Asterisk::start(kyiv());
