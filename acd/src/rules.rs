@@ -2,7 +2,8 @@
 //!
 //! Two releases run side by side during a rolling upgrade and must compute the same state. Every
 //! node therefore follows the feature level stored in the *state*, however new its binary is. The
-//! level is raised once every member supports the next one ([`ClusterCommand::RaiseVersion`]).
+//! level is raised once every member supports the next one
+//! ([`RaiseVersion`](crate::command::ClusterCommand::RaiseVersion)).
 //!
 //! # Adding a feature level
 //!
@@ -98,6 +99,10 @@
 //! - A partitioned site can serve its own callers in island mode. The other sites keep those
 //!   callers' queue positions until the merge.
 //! - Customer numbers are stored in full if the centre has a number plan.
+//!
+//! ## Level 5
+//!
+//! See the entries marked (5) in `CHANGELOG.md`.
 
 use alloc::vec::Vec;
 

@@ -1,7 +1,7 @@
 //! SSH login through the local node.
 //!
 //! The node knows users who log in over SSH, so they need no certificate. Their session is also
-//! valid on [other nodes](elsewhere).
+//! valid on other nodes.
 
 pub(super) mod elsewhere;
 

@@ -2,7 +2,7 @@
 //!
 //! - [`demo`]: three sites with customers, agents and site failures.
 //! - [`replay`]: replays a call log, in process or through a cluster.
-//! - [`bench`]: measures a cluster's throughput and latency.
+//! - [`bench`](mod@bench): measures a cluster's throughput and latency.
 //! - [`local`], [`testbed`]: a cluster of real local processes; selection of the cluster to run
 //!   against.
 

@@ -30,7 +30,7 @@ pub struct QueueRow<'a> {
     pub connected: u32,
     /// Contacts whose ingress is gone.
     pub stranded: u32,
-    /// Waiting customers that [no agent on duty](Board::unserved) can take now or soon.
+    /// Waiting customers that no agent on duty can take now or soon.
     pub unserved: u32,
     /// The longest current wait.
     pub oldest_wait: Option<Millis>,
@@ -57,7 +57,7 @@ pub struct QueueLately<'a> {
     pub today: QueueCounters,
     /// The longest current wait.
     pub longest_wait: Option<Millis>,
-    /// Waiting customers that [no agent on duty](Board::unserved) can take now or soon.
+    /// Waiting customers that no agent on duty can take now or soon.
     pub unserved: u32,
 }
 

@@ -9,7 +9,7 @@
 //! ```
 //!
 //! The administrator only declares the intended membership and does not wait. The leader reconciles
-//! it while faults are injected. Nodes join through the production code ([`join`]).
+//! it while faults are injected. Nodes join through the production code (`join`).
 
 mod join;
 

@@ -189,7 +189,7 @@ impl Request {
     }
 
     /// Returns an equivalent request that avoids the channel's thread, or `None` if this request
-    /// does not set a variable. Requires [`EXPORTS`].
+    /// does not set a variable. Requires `EXPORTS`.
     ///
     /// A thread that sets a variable for ARI is permanently barred from functions such as `DB` and
     /// `SHELL` (Asterisk 20.20.1, 22.10.1, 23.4.1 and later), and a caller's thread goes on to run

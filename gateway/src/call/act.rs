@@ -15,12 +15,12 @@ use crate::ari::Request;
 pub enum Act {
     /// Send a request to Asterisk and pass the response to [`Call::answered`].
     Ask(Request, Asked),
-    /// Submit a contact command to the cluster and pass the outcome to [`Call::told`].
+    /// Submit a contact command to the cluster and pass the outcome back to the call.
     Tell(Command),
     /// Submit a command on behalf of an agent who acted on the phone, and pass the outcome to
     /// [`Call::worked`].
     Work(WorkCommand),
-    /// Call [`Call::woke`] after this delay.
+    /// Call `Call::handle_alarm` after this delay.
     Wake(Duration, Alarm),
     /// Notify the phone on this channel that its transfer succeeded. The phone then hangs up.
     TellPassedOn(String),

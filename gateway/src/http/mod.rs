@@ -7,9 +7,9 @@
 //! ```
 //!
 //! Callers never act with the gateway's own privileges. Each call to a node carries their API key
-//! or session, and the node authorises its owner. [`views`] serialises the cluster's responses as
-//! JSON and [`problem`] its rejections; [`openapi`] describes both, derived from the routes and
-//! types. Only [`webhooks`] reads events as the gateway itself.
+//! or session, and the node authorises its owner. `views` serialises the cluster's responses as
+//! JSON and `problem` its rejections; `openapi` describes both, derived from the routes and
+//! types. Only `webhooks` reads events as the gateway itself.
 
 mod administration;
 mod answer;

@@ -34,7 +34,7 @@ pub trait Listener: Send + 'static {
     fn accept(&mut self) -> BoxFuture<'_, io::Result<Accepted>>;
 }
 
-/// Connects over TCP to whichever of a host's addresses responds first. See [`first_to_answer`].
+/// Connects over TCP to whichever of a host's addresses responds first. See `first_to_answer`.
 #[derive(Clone, Copy, Debug)]
 pub struct TcpConnector;
 

@@ -363,7 +363,7 @@ impl AsyncRuntime for NodeRuntime {
     }
 
     /// Runs `f` in a single step after a simulated wait for a thread, then delays the result by the
-    /// time that [`SimDisk`](super::SimDisk) charged.
+    /// time that `SimDisk` charged.
     fn spawn_blocking<F, T>(f: F) -> impl Future<Output = Result<T, io::Error>> + Send
     where
         F: FnOnce() -> T + Send + 'static,

@@ -7,7 +7,7 @@
 //! ```
 //!
 //! Commands never wait for event writes. The state machine only stores a reference to each entry's
-//! events, and a separate task writes them to files, which are [synced](syncing) with the next
+//! events, and a separate task writes them to files, which are synced with the next
 //! snapshot. After a crash, replaying the log reproduces whatever had not reached the disk.
 //! Anything still missing, because the node was offline, a file was corrupt or the disk was full,
 //! is a known gap that peers fill.
