@@ -194,7 +194,7 @@ pub struct Agent {
 impl Agent {
     /// Returns the wrap-up time for a contact of `queue`. The agent's setting overrides the
     /// queue's.
-    pub(crate) fn wrap_up_in(&self, queue: &Queue) -> Millis {
+    pub(crate) fn wrap_up_for(&self, queue: &Queue) -> Millis {
         self.options.wrap_up.unwrap_or(queue.config.wrap_up)
     }
 
@@ -379,11 +379,11 @@ impl Agent {
         if !is_ready || !self.pending.as_ref().is_none_or(passes) {
             return Media::NONE;
         }
-        Media(self.media_taken().0 & !self.closed_media.0)
+        Media(self.media_when_ready().0 & !self.closed_media.0)
     }
 
     /// Returns the media that the agent takes when ready.
-    pub(crate) fn media_taken(&self) -> Media {
+    pub(crate) fn media_when_ready(&self) -> Media {
         let taken = |medium: &Medium| self.capacity().max[medium.index()] > 0;
         Medium::ALL.into_iter().filter(taken).fold(Media::NONE, Media::with)
     }

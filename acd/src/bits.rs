@@ -44,7 +44,7 @@ impl<T: Copy + Ord> Tiers<T> {
 
     /// Returns the first tier that intersects `other`, using one AND per word and no comparison of
     /// earlier tiers.
-    pub(crate) fn first_in(&self, other: &DenseBits) -> Option<(T, Members<'_, T>)> {
+    pub(crate) fn first_intersecting(&self, other: &DenseBits) -> Option<(T, Members<'_, T>)> {
         let is_in = |(_, word, bits): &(T, u32, u64)| bits & other.word(*word) != 0;
         let words = &self.words[self.words.iter().position(is_in)?..];
         let tier = words[0].0;
@@ -83,7 +83,10 @@ impl<'a, T> Members<'a, T> {
     /// Iterates in order over the members that are also in `other`.
     pub(crate) fn and(self, other: &'a DenseBits) -> impl Iterator<Item = u32> {
         let words = self.words.iter();
-        words.flat_map(move |(_, word, bits)| Ones { word: *word, bits: bits & other.word(*word) })
+        words.flat_map(move |(_, word, bits)| SetBits {
+            word: *word,
+            bits: bits & other.word(*word),
+        })
     }
 }
 
@@ -130,12 +133,12 @@ impl DenseBits {
 }
 
 /// An iterator over the set bits of a word.
-struct Ones {
+struct SetBits {
     word: u32,
     bits: u64,
 }
 
-impl Iterator for Ones {
+impl Iterator for SetBits {
     type Item = u32;
 
     fn next(&mut self) -> Option<u32> {
@@ -170,10 +173,10 @@ mod tests {
             tiers.iter().filter_map(|(_, members)| members.least(&dense, &keys)).collect();
         assert_eq!(least, [(128, 572), (700, 0)]);
         let mut second = DenseBits::default();
-        assert!(tiers.first_in(&second).is_none());
+        assert!(tiers.first_intersecting(&second).is_none());
         second.insert(700);
         for (other, expected) in [(&dense, (1, vec![3, 5, 128])), (&second, (2, vec![700]))] {
-            let first = tiers.first_in(other);
+            let first = tiers.first_intersecting(other);
             let first = first.map(|(tier, members)| (tier, members.and(other).collect::<Vec<_>>()));
             assert_eq!(first, Some(expected));
         }

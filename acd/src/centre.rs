@@ -13,7 +13,7 @@ use crate::config::{
     Calendar, ChoiceEntry, ChoiceList, NumberPlan, Provider, Retention, Settings, SettingsOptions,
 };
 use crate::contact::{Contact, ContactNames};
-use crate::dedup::{ClosedContact, ClosedContacts, FirstAnswer, Requests};
+use crate::dedup::{ClosedContact, ClosedContacts, FirstAnswer, RequestDedupTable};
 use crate::digest::Digest;
 use crate::drill::{Drill, Phase};
 use crate::elevation::Elevation;
@@ -25,10 +25,10 @@ use crate::ids::{
     QueueId, RequestId, Revision, Seq, SiteId, WebhookId,
 };
 use crate::island::{GivenBack, OwnIsland};
-use crate::lines::{Calls, Phones};
-use crate::matching::{Matcher, View, view};
+use crate::lines::{Calls, PhoneIndex};
+use crate::matching::{MatchView, Matcher, view};
 use crate::members::{IssuedToken, JoinToken, Recovery};
-use crate::open_lines::OpenLines;
+use crate::open_lines::CallLeases;
 use crate::password::{Invitation, Password};
 use crate::queue::Queue;
 use crate::record::Amendment;
@@ -99,7 +99,7 @@ pub struct Centre {
     /// Principals with listed or revoked certificates.
     pub(crate) holders: Table<Holder>,
     pub(crate) closed: ClosedContacts,
-    pub(crate) requests: Requests,
+    pub(crate) requests: RequestDedupTable,
     /// Recent drills in id order. Only the last can be running.
     pub(crate) drills: Vec<Drill>,
     /// Elevations by number. May include expired ones.
@@ -128,7 +128,7 @@ pub struct Centre {
     pub(crate) island: Option<OwnIsland>,
     /// Recent island merges, by epoch.
     pub(crate) given_back: BTreeMap<u64, GivenBack>,
-    pub(crate) open_lines: OpenLines,
+    pub(crate) open_lines: CallLeases,
 
     // -- Replica-local state ----------------------------------------------------------------------
     /// Index and hash of the last checkpoint. Stored in snapshots so that a replica can still
@@ -143,7 +143,7 @@ pub struct Centre {
     /// Agents in wrap-up for transferred contacts, by offer token.
     pub(crate) passed_on: BTreeMap<OfferToken, Slot<Agent>>,
     pub(crate) calls: Calls,
-    pub(crate) phones: Phones,
+    pub(crate) phones: PhoneIndex,
 
     // -- Scratch state for the current entry ------------------------------------------------------
     pub(crate) entry: EntryProgress,
@@ -218,7 +218,7 @@ impl Centre {
     }
 
     /// Returns whether the feature level is at least `version`.
-    pub(crate) fn goes_by(&self, version: u32) -> bool {
+    pub(crate) fn supports_level(&self, version: u32) -> bool {
         self.version >= version
     }
 
@@ -461,7 +461,7 @@ impl Centre {
     }
 
     /// Returns the part of the state that matching reads.
-    pub(crate) fn view(&self) -> View<'_> {
+    pub(crate) fn view(&self) -> MatchView<'_> {
         view!(self)
     }
 

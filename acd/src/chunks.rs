@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 use crate::shared::own;
 
 /// Values per chunk. Copying a chunk takes a few microseconds.
-const CHUNK: u64 = 64;
+const CHUNK_LEN: u64 = 64;
 
 /// A chunked FIFO list. Positions count from the first value ever pushed.
 #[derive(Clone, Debug)]
@@ -77,8 +77,8 @@ impl<T> Chunks<T> {
         if !self.has(position) {
             return None;
         }
-        let chunk = self.chunks.get((position / CHUNK - self.first / CHUNK) as usize)?;
-        chunk.get((position % CHUNK) as usize)
+        let chunk = self.chunks.get((position / CHUNK_LEN - self.first / CHUNK_LEN) as usize)?;
+        chunk.get((position % CHUNK_LEN) as usize)
     }
 
     /// Removes the first value.
@@ -87,14 +87,14 @@ impl<T> Chunks<T> {
             return;
         }
         self.first += 1;
-        if self.first.is_multiple_of(CHUNK) {
+        if self.first.is_multiple_of(CHUNK_LEN) {
             self.chunks.pop_front();
         }
     }
 
     /// Iterates over all values in order.
     pub fn iter(&self) -> impl Iterator<Item = &T> {
-        let forgotten = (self.first % CHUNK) as usize;
+        let forgotten = (self.first % CHUNK_LEN) as usize;
         self.chunks.iter().flat_map(|chunk| chunk.iter()).skip(forgotten)
     }
 }
@@ -105,15 +105,16 @@ impl<T: Clone> Chunks<T> {
         if !self.has(position) {
             return None;
         }
-        let chunk = self.chunks.get_mut((position / CHUNK - self.first / CHUNK) as usize)?;
-        own(chunk).get_mut((position % CHUNK) as usize)
+        let chunk =
+            self.chunks.get_mut((position / CHUNK_LEN - self.first / CHUNK_LEN) as usize)?;
+        own(chunk).get_mut((position % CHUNK_LEN) as usize)
     }
 
     /// Appends a value and returns its position.
     pub(crate) fn push(&mut self, value: T) -> u64 {
         let position = self.next;
-        if position.is_multiple_of(CHUNK) {
-            self.chunks.push_back(Arc::new(Vec::with_capacity(CHUNK as usize)));
+        if position.is_multiple_of(CHUNK_LEN) {
+            self.chunks.push_back(Arc::new(Vec::with_capacity(CHUNK_LEN as usize)));
         }
         let Some(last) = self.chunks.back_mut() else {
             unreachable!("a chunk that is not full is there");

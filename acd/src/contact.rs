@@ -24,7 +24,7 @@ use crate::digest::Digest;
 use crate::event::{OfferEnd, OfferReason};
 use crate::ids::{AgentId, ContactId, OfferToken, PrincipalId, Seq};
 use crate::queue::Queue;
-use crate::record::{as_written, erasure_names, own_names, somebody};
+use crate::record::{canonical_identifiers, erasure_names, raw_identifiers, unique_identifiers};
 use crate::site::Site;
 use crate::table::{Entity, KeyHashes, Slot};
 use crate::text::{Attributes, Notes};
@@ -317,7 +317,7 @@ impl Contact {
 
     /// Returns whether any agent is in a cool-down for this contact. This is rare and makes
     /// matching slower.
-    pub(crate) fn excludes_anybody(&self, now: LogTime) -> bool {
+    pub(crate) fn has_excluded_agents(&self, now: LogTime) -> bool {
         self.past_offers.iter().any(|o| o.excluded_until.is_some_and(|until| now < until))
     }
 
@@ -338,7 +338,7 @@ impl Contact {
     /// Returns the customer's [names](crate::record::customers), including
     /// [additional](Details::about) ones.
     pub fn customers(&self) -> Vec<String> {
-        somebody(&self.names())
+        canonical_identifiers(&self.names())
     }
 
     /// Like `customers`, but also returns each name as written, which is what earlier releases used
@@ -355,19 +355,19 @@ impl Contact {
     /// Returns the customer's names as written.
     pub(crate) fn names(&self) -> Vec<String> {
         let about = self.details.as_deref().map(|details| &details.about);
-        as_written(self.channel, &self.attributes, about)
+        raw_identifiers(self.channel, &self.attributes, about)
     }
 
     /// Returns the names used to recognise another call as being from the same customer.
-    pub(crate) fn reached_by(&self) -> impl Iterator<Item = Cow<'_, str>> {
+    pub(crate) fn customer_match_keys(&self) -> impl Iterator<Item = Cow<'_, str>> {
         let about = self.details.as_deref().map(|details| &details.about);
-        let about = about.into_iter().flat_map(|about| own_names(Channel::Voice, about));
-        own_names(self.channel, &self.attributes).chain(about)
+        let about = about.into_iter().flat_map(|about| unique_identifiers(Channel::Voice, about));
+        unique_identifiers(self.channel, &self.attributes).chain(about)
     }
 
     /// Returns the customer's names for a consultation's [`about`](Details::about) field. A nested
     /// consultation is about the same customer.
-    pub(crate) fn to_ask_about(&self) -> Attributes {
+    pub(crate) fn consultation_subject(&self) -> Attributes {
         if let Some(details) = &self.details
             && details.consult_of.is_some()
         {
@@ -394,7 +394,7 @@ impl Contact {
 
     /// Returns whether this is an outbound call to a customer, as opposed to an external
     /// consultation.
-    pub(crate) fn calls_customer(&self) -> bool {
+    pub(crate) fn is_outbound_to_customer(&self) -> bool {
         self.is_outgoing() && !self.asks_outside()
     }
 
@@ -455,7 +455,7 @@ impl Contact {
     }
 
     /// Returns whether `channels` contains the contact's own channel or the one it is routed as.
-    pub(crate) fn is_taken_by(&self, channels: Channels) -> bool {
+    pub(crate) fn matches_channels(&self, channels: Channels) -> bool {
         channels.contains(self.channel) || channels.contains(self.waits_as())
     }
 

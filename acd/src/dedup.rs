@@ -84,7 +84,7 @@ const BUCKETS: usize = 1 << 17;
 const _: () = assert!(BUCKETS >= limits::REMEMBERED_MAX, "each contact has a link of its own");
 
 /// Maps an id hash to its bucket, or a list position to its link.
-fn place(number: u64) -> usize {
+fn bucket_index(number: u64) -> usize {
     number as usize % BUCKETS
 }
 
@@ -110,10 +110,10 @@ pub(crate) struct ClosedContacts {
 impl ClosedContacts {
     pub(crate) fn find(&self, id: &ContactId) -> Option<&ClosedContact> {
         let key = xxh3_64(id.as_str().as_bytes());
-        let mut next = *self.buckets.get(place(key))?;
+        let mut next = *self.buckets.get(bucket_index(key))?;
         loop {
             let position = next.checked_sub(1).filter(|position| self.list.has(*position))?;
-            let [other, previous] = self.links[place(position)];
+            let [other, previous] = self.links[bucket_index(position)];
             if other == key
                 && let Some(known) = self.list.get(position)
                 && known.contact.id == *id
@@ -135,8 +135,8 @@ impl ClosedContacts {
             self.links = alloc::vec![[0; 2]; BUCKETS];
         }
         let position = self.list.push(Remembered { contact, hash });
-        let last = &mut self.buckets[place(key)];
-        self.links[place(position)] = [key, *last];
+        let last = &mut self.buckets[bucket_index(key)];
+        self.links[bucket_index(position)] = [key, *last];
         *last = position + 1;
         self.sum = self.sum.wrapping_add(hash);
     }
@@ -245,14 +245,14 @@ impl AnsweredRequest {
 /// Rejections are kept too, because a duplicate must not succeed after its sender saw the request
 /// rejected.
 #[derive(Clone, Default)]
-pub(crate) struct Requests {
+pub(crate) struct RequestDedupTable {
     by_id: BTreeMap<RequestId, Arc<AnsweredRequest>>,
     by_age: BTreeSet<(LogTime, RequestId)>,
     quotas: RequestQuotas,
     sum: u128,
 }
 
-impl Requests {
+impl RequestDedupTable {
     /// Returns the original reply to a retry, `None` for a new request, or an error if the request
     /// cannot be deduplicated.
     ///

@@ -22,7 +22,7 @@ pub struct Digest {
 }
 
 /// Initial buffer size in bytes.
-const ROOM: usize = 128;
+const INITIAL_BUFFER_BYTES: usize = 128;
 
 impl Digest {
     /// Starts an entity of the given kind.
@@ -58,7 +58,7 @@ impl Digest {
     /// Grows the buffer. Kept separate so that [`Self::put`] stays small enough to inline.
     #[cold]
     fn grow(&mut self, end: usize) {
-        self.bytes.resize(ROOM.max(2 * end), 0);
+        self.bytes.resize(INITIAL_BUFFER_BYTES.max(2 * end), 0);
     }
 
     /// Writes a byte.

@@ -102,7 +102,7 @@ impl Erasures {
 
     /// Unlists a contact id that a new contact has reused, since later events refer to the new
     /// contact.
-    pub(crate) fn forget_contact(&mut self, contact: &ContactId) {
+    pub(crate) fn unlist_contact(&mut self, contact: &ContactId) {
         for customer in self.customers_of(contact) {
             if let Some(mut erasure) = self.customers.get(&customer).cloned() {
                 erasure.contacts.retain(|known| known != contact);
@@ -121,7 +121,7 @@ impl Erasures {
 
     /// Drops the lists of the oldest erasures beyond the limit. Connectors have had time to delete
     /// those recordings.
-    pub(crate) fn forget_recordings(&mut self) {
+    pub(crate) fn prune_recordings(&mut self) {
         while self.named_count > limits::ERASED_RECORDINGS_KEPT
             && let Some((index, customer)) = self.named.first().copied()
         {

@@ -72,14 +72,18 @@ impl Centre {
         });
         let ready = ready.count() as u64;
         let today = queue.metrics.at(self.clocks.now, &self.settings).today;
-        let queue_length = by_queue_length(&today, waiting, ready);
+        let queue_length = estimate_by_queue_length(&today, waiting, ready);
         Some(ExpectedWait { head_of_line: first.map(|(_, waited)| waited), queue_length })
     }
 }
 
 /// Computes the queue-length estimate from the waiting contacts, the ready agents and today's
 /// handle time.
-pub(crate) fn by_queue_length(today: &QueueCounters, waiting: u64, ready: u64) -> Option<Millis> {
+pub(crate) fn estimate_by_queue_length(
+    today: &QueueCounters,
+    waiting: u64,
+    ready: u64,
+) -> Option<Millis> {
     let handling = today.aht_ms();
     let per_agent = Ratio::new(handling.part, handling.of.saturating_mul(ready));
     per_agent.scaled(waiting + 1).map(Millis)

@@ -12,7 +12,7 @@ use crate::contact::{Contact, PastOffer, QueuePosition, Stage};
 use crate::event::OfferReason;
 use crate::ids::{AgentId, ContactId, OfferToken, QueueId, SiteId, SkillId};
 use crate::matching::Matcher;
-use crate::matching::fit::{Demand, DemandKey, Misfit, SupplyKey};
+use crate::matching::fit::{Demand, DemandKey, Ineligibility, SupplyKey};
 use crate::queue::Queue;
 use crate::scope::Scope;
 use crate::site::Site;
@@ -143,7 +143,7 @@ impl Centre {
         let mut excluded = BTreeMap::new();
         let mut agents: BinaryHeap<(AgentId, Rule)> = BinaryHeap::new();
         if contact.stage == Stage::Queued {
-            let demand = Matcher::demand_of(&self.demand_key(contact), self.view());
+            let demand = Matcher::compile_demand(&self.demand_key(contact), self.view());
             let waits_for = self.matcher.waits_for(slot);
             for agent in self.agents.slots() {
                 let rule = self.rule(contact, &demand, waits_for, agent);
@@ -184,14 +184,14 @@ impl Centre {
     ) -> Rule {
         let agent = self.agents.get(slot);
         let unfit = || match waits_for {
-            Some(other) if other != slot => Some(self.waits_for_another(other)),
+            Some(other) if other != slot => Some(self.preferred_agent_rule(other)),
             Some(_) => None,
             None => self.unfit(demand, &self.supply_key(slot)),
         };
         let excluded = self.absent(agent).or_else(unfit);
-        match excluded.or_else(|| no_room(agent, contact.channel.medium())) {
+        match excluded.or_else(|| capacity_rule(agent, contact.channel.medium())) {
             Some(rule) => rule,
-            None => cool_down(contact, agent.id(), self.clocks.now),
+            None => cool_down_rule(contact, agent.id(), self.clocks.now),
         }
     }
 
@@ -208,24 +208,26 @@ impl Centre {
         (!takes_offers).then_some(Rule::SiteOutOfService)
     }
 
-    fn waits_for_another(&self, other: Slot<Agent>) -> Rule {
+    fn preferred_agent_rule(&self, other: Slot<Agent>) -> Rule {
         Rule::WaitsForAnother(self.agents.get(other).id().clone())
     }
 
     /// Returns the rule that excludes a supply class from `demand`, if any.
     fn unfit(&self, demand: &Demand, supply: &SupplyKey) -> Option<Rule> {
         Some(match demand.misfit(supply)? {
-            Misfit::Unreachable(site) => Rule::SiteUnreachable(self.sites.get(site).id().clone()),
-            Misfit::LocalOnly => Rule::SiteOutOfService,
-            Misfit::Site => Rule::SiteNotAllowed,
-            Misfit::Queue => Rule::QueueNotServed,
-            Misfit::Skill(skill) => Rule::SkillMissing(self.skills.get(skill).id.clone()),
+            Ineligibility::Unreachable(site) => {
+                Rule::SiteUnreachable(self.sites.get(site).id().clone())
+            }
+            Ineligibility::LocalOnly => Rule::SiteOutOfService,
+            Ineligibility::Site => Rule::SiteNotAllowed,
+            Ineligibility::Queue => Rule::QueueNotServed,
+            Ineligibility::Skill(skill) => Rule::SkillMissing(self.skills.get(skill).id.clone()),
         })
     }
 }
 
 /// Returns the rule that stops an agent from taking another contact of `medium`, if any.
-fn no_room(agent: &Agent, medium: Medium) -> Option<Rule> {
+fn capacity_rule(agent: &Agent, medium: Medium) -> Option<Rule> {
     let capacity = agent.capacity();
     if capacity.max[medium.index()] == 0 {
         Some(Rule::MediumNotTaken)
@@ -237,7 +239,7 @@ fn no_room(agent: &Agent, medium: Medium) -> Option<Rule> {
 }
 
 /// Returns the rule for an otherwise eligible agent: a cool-down, or none.
-fn cool_down(contact: &Contact, agent: &AgentId, now: LogTime) -> Rule {
+fn cool_down_rule(contact: &Contact, agent: &AgentId, now: LogTime) -> Rule {
     if contact.excludes(agent, now) { Rule::CoolingDown } else { Rule::None }
 }
 
@@ -248,25 +250,25 @@ fn cool_down(contact: &Contact, agent: &AgentId, now: LogTime) -> Rule {
 /// May be cached briefly. A newer contact then gets the result for others with the same demand.
 #[derive(Clone, Default)]
 pub struct Exclusions {
-    found: Vec<(Wish, Found)>,
+    found: Vec<(ExclusionKey, Found)>,
 }
 
 /// The key shared by contacts with the same exclusions, apart from cool-downs.
 #[derive(Clone, PartialEq, Eq)]
-struct Wish {
+struct ExclusionKey {
     demand: DemandKey,
     /// The preferred agent, if any.
     only: Option<AgentId>,
 }
 
-impl Wish {
+impl ExclusionKey {
     fn of(contact: &Contact, queue: &Queue, own: &Site, level: u32) -> Self {
         let only = contact.preferred.as_ref().map(|preferred| preferred.agent.clone());
         Self { demand: DemandKey::of(contact, queue, own, level), only }
     }
 }
 
-/// The exclusions found for one `Wish`.
+/// The exclusions found for one `ExclusionKey`.
 #[derive(Clone, Default)]
 struct Found {
     /// The number of agents by the first rule that excludes them.
@@ -284,8 +286,8 @@ impl Found {
     }
 
     /// Classifies a ready agent who matches the demand.
-    fn look_at(&mut self, agent: &Agent, medium: Medium) {
-        match no_room(agent, medium) {
+    fn classify_agent(&mut self, agent: &Agent, medium: Medium) {
+        match capacity_rule(agent, medium) {
             Some(rule) => self.add(rule, 1),
             None => self.free.push(agent.id().clone()),
         }
@@ -306,7 +308,7 @@ impl Exclusions {
     ) -> Vec<ContactId> {
         let mut wishes = Vec::new();
         let is_new = |contact: &&Contact| {
-            let wish = Wish::of(
+            let wish = ExclusionKey::of(
                 contact,
                 board.queue(contact.queue),
                 board.site(contact.site),
@@ -339,12 +341,16 @@ impl Exclusions {
         if contact.stage != Stage::Queued {
             return None;
         }
-        let wish =
-            Wish::of(contact, board.queue(contact.queue), board.site(contact.site), board.rules);
+        let wish = ExclusionKey::of(
+            contact,
+            board.queue(contact.queue),
+            board.site(contact.site),
+            board.rules,
+        );
         let (_, found) = self.found.iter().find(|(known, _)| *known == wish)?;
         let mut excluded = found.excluded.clone();
         for agent in &found.free {
-            *excluded.entry(cool_down(contact, agent, board.now())).or_insert(0) += 1;
+            *excluded.entry(cool_down_rule(contact, agent, board.now())).or_insert(0) += 1;
         }
         Some(excluded)
     }
@@ -355,14 +361,14 @@ impl Centre {
     ///
     /// Scans all agents once, and then all supply classes and the matching agents for each demand.
     pub fn exclusions(&self, contacts: &[ContactId], demands_max: usize) -> Exclusions {
-        let mut found: Vec<(Wish, Found)> = Vec::new();
+        let mut found: Vec<(ExclusionKey, Found)> = Vec::new();
         for contact in contacts.iter().filter_map(|id| self.contact(id)) {
             if found.len() >= demands_max {
                 break;
             }
             if contact.stage == Stage::Queued {
                 let (queue, own) = (self.queues.get(contact.queue), self.sites.get(contact.site));
-                let wish = Wish::of(contact, queue, own, self.version);
+                let wish = ExclusionKey::of(contact, queue, own, self.version);
                 if found.iter().all(|(known, _)| *known != wish) {
                     found.push((wish, Found::default()));
                 }
@@ -383,27 +389,34 @@ impl Centre {
             .collect();
         for (wish, found) in &mut found {
             found.excluded = absent.clone();
-            self.look_for(wish, &there, found);
+            self.evaluate_agents(wish, &there, found);
         }
         Exclusions { found }
     }
 
     /// Evaluates `wish` against the ready agents, grouped by supply class.
-    fn look_for(&self, wish: &Wish, there: &[(&SupplyKey, Vec<Slot<Agent>>)], found: &mut Found) {
+    fn evaluate_agents(
+        &self,
+        wish: &ExclusionKey,
+        there: &[(&SupplyKey, Vec<Slot<Agent>>)],
+        found: &mut Found,
+    ) {
         let medium = wish.demand.channel.medium();
         if let Some(only) = wish.only.as_ref().and_then(|id| self.agents.find(id.as_str())) {
             let mut others = there.iter().map(|(_, agents)| agents.len()).sum();
             if there.iter().any(|(_, agents)| agents.contains(&only)) {
-                found.look_at(self.agents.get(only), medium);
+                found.classify_agent(self.agents.get(only), medium);
                 others -= 1;
             }
-            return found.add(self.waits_for_another(only), others);
+            return found.add(self.preferred_agent_rule(only), others);
         }
-        let demand = Matcher::demand_of(&wish.demand, self.view());
+        let demand = Matcher::compile_demand(&wish.demand, self.view());
         for (supply, agents) in there {
             match self.unfit(&demand, supply) {
                 Some(rule) => found.add(rule, agents.len()),
-                None => agents.iter().for_each(|a| found.look_at(self.agents.get(*a), medium)),
+                None => {
+                    agents.iter().for_each(|a| found.classify_agent(self.agents.get(*a), medium))
+                }
             }
         }
     }

@@ -33,7 +33,7 @@ pub struct Certificate {
 
 /// The value of `Holder::since` that invalidates unlisted certificates regardless of their signing
 /// time.
-pub(crate) const WHENEVER: LogTime = LogTime(u64::MAX);
+pub(crate) const ANY_SIGNING_TIME: LogTime = LogTime(u64::MAX);
 
 /// The policy for unlisted certificates, which are issued directly with the CA key. They are valid
 /// unless revoked.
@@ -85,7 +85,7 @@ impl Holder {
     /// Returns the signing time from which unlisted certificates are valid, where 0 means any time.
     /// Returns `None` if none is valid.
     pub fn good_since(&self) -> Option<LogTime> {
-        self.unlisted.as_ref().map(|_| self.since).filter(|since| *since < WHENEVER)
+        self.unlisted.as_ref().map(|_| self.since).filter(|since| *since < ANY_SIGNING_TIME)
     }
 
     /// Returns whether all certificates are revoked.

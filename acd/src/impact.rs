@@ -121,7 +121,7 @@ fn load(work: &ByMedium, room: &ByMedium) -> Load {
 
 /// Accumulator for one queue or for the whole centre.
 #[derive(Clone, Copy, Default)]
-struct Count {
+struct ImpactAccumulator {
     waiting: u32,
     handled: u32,
     handled_there: u32,
@@ -134,7 +134,7 @@ struct Count {
     room_elsewhere: ByMedium,
 }
 
-impl Count {
+impl ImpactAccumulator {
     /// Counts an agent with a session at the site or at another site in service.
     fn add(&mut self, agent: &Agent, is_there: bool, takes_offers: bool) {
         let (tally, room) = match is_there {
@@ -185,8 +185,8 @@ impl Board {
         cut_off: &BTreeSet<PrincipalId>,
     ) -> Option<SiteImpact<'_>> {
         let there = self.sites.slots().find(|slot| self.site(*slot).id() == id)?;
-        let mut counts = vec![Count::default(); self.queues.slots_max()];
-        let mut whole = Count::default();
+        let mut counts = vec![ImpactAccumulator::default(); self.queues.slots_max()];
+        let mut whole = ImpactAccumulator::default();
         let (mut offered, mut talking, mut wrapping_up) = (0, 0, 0);
         let (mut waiting, mut cut) = (0, 0);
         for contact in self.contacts() {
@@ -251,8 +251,9 @@ impl Board {
         // While the site takes no offers, its agents do not reduce the current load.
         let serves = self.site(there).state.takes_offers();
         let load_now = |with, without| if serves { with } else { without };
-        let notices =
-            |count: &Count| count.there != AgentTally::default() || count.handled_there > 0;
+        let notices = |count: &ImpactAccumulator| {
+            count.there != AgentTally::default() || count.handled_there > 0
+        };
         let queues = by_id.into_values().filter_map(|slot| {
             let count = counts[slot.index()];
             let (load_back, load_then) = count.loads();

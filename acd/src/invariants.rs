@@ -42,9 +42,9 @@ impl Centre {
         self.check_agents()?;
         self.check_contacts()?;
         self.check_counts()?;
-        self.check_holders()?;
-        self.check_duty()?;
-        self.check_places()
+        self.check_certificate_subjects()?;
+        self.check_operations_state()?;
+        self.check_matcher_state()
     }
 
     fn check_agents(&self) -> Result<(), String> {
@@ -62,7 +62,7 @@ impl Centre {
                 let is_offered = match contact.stage {
                     Stage::Offered { .. } => true,
                     // The phone may outlive the session.
-                    Stage::Accepted { .. } => !self.goes_by(3),
+                    Stage::Accepted { .. } => !self.supports_level(3),
                     _ => false,
                 };
                 if is_offered && agent.live_session().is_none() {
@@ -86,7 +86,7 @@ impl Centre {
             if phones.any(|phone| self.sites.find(phone.site.as_str()).is_none()) {
                 return Err(format!("{}: a phone is nowhere", agent.id()));
             }
-            if agent.left_phone.is_some() && !self.is_at_phone(slot) {
+            if agent.left_phone.is_some() && !self.has_call_or_offer(slot) {
                 return Err(format!("{} has left a phone without a call", agent.id()));
             }
             if agent.session.is_none() && agent.session_phone.is_some() {
@@ -113,7 +113,7 @@ impl Centre {
     fn check_contacts(&self) -> Result<(), String> {
         for slot in self.contacts.slots() {
             let contact = self.contacts.get(slot);
-            let places = self.matcher.places_of(slot, contact.place());
+            let places = self.matcher.count_list_entries(slot, contact.place());
             let expected = usize::from(contact.stage == Stage::Queued);
             if places != expected {
                 return Err(format!(
@@ -178,7 +178,7 @@ impl Centre {
         Ok(())
     }
 
-    fn check_holders(&self) -> Result<(), String> {
+    fn check_certificate_subjects(&self) -> Result<(), String> {
         for holder in self.holders.iter() {
             let listed = holder.certificates.iter().map(|certificate| certificate.serial);
             let revoked = holder.unlisted.iter().flat_map(|unlisted| unlisted.revoked.clone());
@@ -198,7 +198,7 @@ impl Centre {
         Ok(())
     }
 
-    fn check_duty(&self) -> Result<(), String> {
+    fn check_operations_state(&self) -> Result<(), String> {
         if self.elevations.len() > limits::ELEVATIONS_MAX || self.alarms.len() > limits::ALARMS_MAX
         {
             return Err("there are more elevations or alarms than there may be".into());
@@ -209,13 +209,13 @@ impl Centre {
         }
     }
 
-    fn check_places(&self) -> Result<(), String> {
+    fn check_matcher_state(&self) -> Result<(), String> {
         for slot in self.agents.slots() {
             let agent = self.agents.get(slot);
             let (class, stands) = match agent.live_session() {
                 Some(session) => {
                     let takes_offers = self.sites.get(session.site).takes_offers(self.version);
-                    let standing = standing(agent, takes_offers, self.goes_by(3));
+                    let standing = standing(agent, takes_offers, self.supports_level(3));
                     (Some(self.supply_key(slot)), standing)
                 }
                 None => (None, Standing::default()),

@@ -102,21 +102,21 @@ impl Island {
             false => given.index > self.index,
         };
         let mut worked_on =
-            self.of_its_city(given_back.clone()).filter(|it| it.island.has(front_end));
+            self.merged_at_same_site(given_back.clone()).filter(|it| it.island.has(front_end));
         worked_on.any(is_unknown) || self.is_given_up(given_back)
     }
 
     /// Returns whether all of this island's ingresses moved to later islands of the site that have
     /// been merged.
     fn is_given_up<'a>(&self, given_back: impl Iterator<Item = &'a GivenBack>) -> bool {
-        let all = self.of_its_city(given_back).map(|given| &given.island);
+        let all = self.merged_at_same_site(given_back).map(|given| &given.island);
         let later: Vec<_> = all.filter(|other| other.began > self.began).collect();
         let has_gone = |one: &PrincipalId| later.iter().any(|other| other.has(one.as_str()));
         !later.is_empty() && self.front_ends.iter().all(has_gone)
     }
 
     /// Iterates over the fully merged islands of this island's site.
-    fn of_its_city<'a>(
+    fn merged_at_same_site<'a>(
         &self,
         given_back: impl Iterator<Item = &'a GivenBack>,
     ) -> impl Iterator<Item = &'a GivenBack> {
@@ -157,17 +157,17 @@ impl GivenBack {
 }
 
 /// Size of each node's range of island sequence numbers. Lasts a month at 100 per second.
-const RANGE: u64 = 1 << 28;
+const SEQ_RANGE_SIZE: u64 = 1 << 28;
 /// Number of nodes whose islands can have disjoint ranges at the same time.
-const RANGES: u64 = 64;
+const SEQ_RANGE_COUNT: u64 = 64;
 
 /// Returns the sequence number that precedes an island's first.
 ///
 /// The range excludes those of the cluster, of ended islands and of other nodes' islands. After
 /// half a million islands, the numbers are still safe integers in JavaScript.
-pub(crate) fn before_first(drawn: Seq, node: NodeId) -> Seq {
-    let round = RANGE * RANGES;
-    Seq((drawn.0 / round + 1) * round + node.0 % RANGES * RANGE)
+pub(crate) fn island_seq_base(drawn: Seq, node: NodeId) -> Seq {
+    let round = SEQ_RANGE_SIZE * SEQ_RANGE_COUNT;
+    Seq((drawn.0 / round + 1) * round + node.0 % SEQ_RANGE_COUNT * SEQ_RANGE_SIZE)
 }
 
 /// A builder of an island's merge parts. The same records and state always produce the same parts.
@@ -206,7 +206,7 @@ impl<'a> HandBack<'a> {
     pub fn rest(mut self) -> Vec<ClusterCommand> {
         let mut parts = Vec::new();
         if let Some(over) = self.own.over {
-            for item in self.centre.items_to_hand_back(&self.own.island, over) {
+            for item in self.centre.items_to_merge(&self.own.island, over) {
                 parts.extend(self.push(item));
             }
             parts.push(self.take(true));
@@ -280,13 +280,16 @@ mod tests {
     fn sequence_ranges_are_disjoint() {
         let (kyiv, lviv) = (NodeId(1), NodeId(2));
         let cluster = Seq(5_000_000_000);
-        let first = before_first(cluster, kyiv);
-        let other = before_first(cluster, lviv);
-        assert!(first > cluster && other.0 - first.0 == RANGE);
+        let first = island_seq_base(cluster, kyiv);
+        let other = island_seq_base(cluster, lviv);
+        assert!(first > cluster && other.0 - first.0 == SEQ_RANGE_SIZE);
         // Two more partitions occur before the first island is merged.
-        let again = before_first(Seq(first.0 + 1_000), kyiv);
-        assert!(again.0 > other.0 + RANGE);
-        assert!(before_first(Seq(again.0 + 7), lviv) > before_first(again, kyiv));
-        assert!(before_first(Seq(500_000 * RANGE * RANGES), NodeId(63)).0 < 1 << 53);
+        let again = island_seq_base(Seq(first.0 + 1_000), kyiv);
+        assert!(again.0 > other.0 + SEQ_RANGE_SIZE);
+        assert!(island_seq_base(Seq(again.0 + 7), lviv) > island_seq_base(again, kyiv));
+        assert!(
+            island_seq_base(Seq(500_000 * SEQ_RANGE_SIZE * SEQ_RANGE_COUNT), NodeId(63)).0
+                < 1 << 53
+        );
     }
 }

@@ -26,12 +26,12 @@ type CallIndex = BTreeSet<(u64, Slot<Contact>)>;
 
 /// Returns the hashes under which a contact is indexed. Empty unless it is a customer's call.
 pub(crate) fn hashes(contact: &Contact) -> impl Iterator<Item = u64> {
-    names(contact).map(|name| hash(&name))
+    customer_index_keys(contact).map(|name| hash(&name))
 }
 
-fn names(contact: &Contact) -> impl Iterator<Item = Cow<'_, str>> {
+fn customer_index_keys(contact: &Contact) -> impl Iterator<Item = Cow<'_, str>> {
     let is_call = contact.channel.medium() == Medium::Voice && contact.consult_of().is_none();
-    is_call.then(|| contact.reached_by()).into_iter().flatten()
+    is_call.then(|| contact.customer_match_keys()).into_iter().flatten()
 }
 
 /// Returns the hash of a plain name's canonical form, if the two differ.
@@ -40,7 +40,7 @@ fn alias(name: &str) -> Option<u64> {
     (canonical != name).then(|| hash(&canonical))
 }
 
-fn slots(index: &CallIndex, name: u64) -> impl Iterator<Item = Slot<Contact>> {
+fn indexed_contacts(index: &CallIndex, name: u64) -> impl Iterator<Item = Slot<Contact>> {
     index.range((name, Slot::new(0))..=(name, Slot::new(u32::MAX))).map(|(_, slot)| *slot)
 }
 
@@ -49,20 +49,20 @@ fn hash(name: &str) -> u64 {
 }
 
 /// Returns the index hash of a customer name, regardless of its formatting.
-pub(crate) fn customer_of(name: &str) -> u64 {
+pub(crate) fn customer_index_hash(name: &str) -> u64 {
     hash(&plain(name))
 }
 
 impl Calls {
     pub(crate) fn add(&mut self, slot: Slot<Contact>, contact: &Contact) {
-        for name in names(contact) {
+        for name in customer_index_keys(contact) {
             self.plain.insert((hash(&name), slot));
             self.aliases.extend(alias(&name).map(|alias| (alias, slot)));
         }
     }
 
     pub(crate) fn remove(&mut self, slot: Slot<Contact>, contact: &Contact) {
-        for name in names(contact) {
+        for name in customer_index_keys(contact) {
             self.plain.remove(&(hash(&name), slot));
             if let Some(alias) = alias(&name) {
                 self.aliases.remove(&(alias, slot));
@@ -72,7 +72,7 @@ impl Calls {
 
     /// Iterates over the calls whose customer has a name with this hash.
     pub(crate) fn with(&self, name: u64) -> impl Iterator<Item = Slot<Contact>> {
-        slots(&self.plain, name)
+        indexed_contacts(&self.plain, name)
     }
 
     /// Returns the other calls of a contact's customer, without duplicates and in arbitrary order.
@@ -83,9 +83,9 @@ impl Calls {
         level: u32,
     ) -> Vec<Slot<Contact>> {
         let is_canonical = level >= rules::LEVEL_5;
-        let same = names(contact).flat_map(|name| {
+        let same = customer_index_keys(contact).flat_map(|name| {
             let name = alias(&name).filter(|_| is_canonical).unwrap_or_else(|| hash(&name));
-            let aliased = is_canonical.then(|| slots(&self.aliases, name));
+            let aliased = is_canonical.then(|| indexed_contacts(&self.aliases, name));
             self.with(name).chain(aliased.into_iter().flatten())
         });
         let mut others: Vec<_> = same.filter(|other| *other != slot).collect();
@@ -97,7 +97,7 @@ impl Calls {
 
 /// Agents, indexed by the phones on which they may have calls.
 #[derive(Clone, Default)]
-pub(crate) struct Phones {
+pub(crate) struct PhoneIndex {
     agents: BTreeMap<(PhoneName, Option<SiteId>), Vec<Slot<Agent>>>,
     /// Number of phones with more than one agent.
     shared: usize,
@@ -113,7 +113,7 @@ fn key(phone: &Phone) -> (PhoneName, Option<SiteId>) {
     (phone.name.clone(), (!phone.is_outside()).then(|| phone.site.clone()))
 }
 
-impl Phones {
+impl PhoneIndex {
     pub(crate) fn add(&mut self, phone: &Phone, agent: Slot<Agent>) {
         let agents = self.agents.entry(key(phone)).or_default();
         agents.push(agent);
@@ -130,7 +130,7 @@ impl Phones {
         }
     }
 
-    pub(crate) fn are_shared(&self) -> bool {
+    pub(crate) fn has_shared_phones(&self) -> bool {
         self.shared > 0
     }
 

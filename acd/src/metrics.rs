@@ -98,7 +98,7 @@ fn add(counter: &mut u32, more: u32) {
     *counter = counter.saturating_add(more);
 }
 
-fn add_ms(counter: &mut u64, more: Millis) {
+fn add_millis(counter: &mut u64, more: Millis) {
     *counter = counter.saturating_add(more.0);
 }
 
@@ -192,11 +192,11 @@ impl QueueCounters {
         add(&mut self.declined, *declined);
         add(&mut self.rona, *rona);
         add(&mut self.handled, *handled);
-        add_ms(&mut self.wait_ms, Millis(*wait_ms));
+        add_millis(&mut self.wait_ms, Millis(*wait_ms));
         self.wait_max_ms = self.wait_max_ms.max(*wait_max_ms);
-        add_ms(&mut self.talk_ms, Millis(*talk_ms));
-        add_ms(&mut self.hold_ms, Millis(*hold_ms));
-        add_ms(&mut self.wrap_up_ms, Millis(*wrap_up_ms));
+        add_millis(&mut self.talk_ms, Millis(*talk_ms));
+        add_millis(&mut self.hold_ms, Millis(*hold_ms));
+        add_millis(&mut self.wrap_up_ms, Millis(*wrap_up_ms));
         for (bucket, more) in self.wait_histogram.iter_mut().zip(wait_histogram) {
             add(bucket, *more);
         }
@@ -208,7 +208,7 @@ impl QueueCounters {
         add(&mut self.offered, 1);
         add(&mut self.answered, 1);
         add(&mut self.answered_in_target, u32::from(waited <= target));
-        add_ms(&mut self.wait_ms, waited);
+        add_millis(&mut self.wait_ms, waited);
         self.wait_max_ms = self.wait_max_ms.max(waited.0);
         let bucket = WAIT_BUCKETS_S.iter().position(|s| waited <= Millis::seconds(*s));
         add(&mut self.wait_histogram[bucket.unwrap_or(WAIT_BUCKETS - 1)], 1);
@@ -224,7 +224,7 @@ impl QueueCounters {
     }
 
     /// Counts a wait that ended in neither an answer nor an abandon.
-    fn end_otherwise(&mut self, waited: Millis, how: WaitEnd) {
+    fn count_other_wait_end(&mut self, waited: Millis, how: WaitEnd) {
         add(&mut self.offered, 1);
         let counter = match how {
             WaitEnd::Overflowed => &mut self.overflowed,
@@ -237,12 +237,12 @@ impl QueueCounters {
 
     /// Counts a contact that overflowed to another queue.
     pub(crate) fn overflow(&mut self, waited: Millis, was_closed: bool) {
-        self.end_otherwise(waited, WaitEnd::Overflowed);
+        self.count_other_wait_end(waited, WaitEnd::Overflowed);
         add(&mut self.closed, u32::from(was_closed));
     }
 
     /// Counts a contact that closed unanswered.
-    pub(crate) fn end_unanswered(
+    pub(crate) fn count_unanswered_close(
         &mut self,
         outcome: Outcome,
         waited: Millis,
@@ -253,13 +253,13 @@ impl QueueCounters {
             Outcome::WaitedTooLong
             | Outcome::TurnedAwayClosed
             | Outcome::TurnedAwayFull
-            | Outcome::Flushed => self.end_otherwise(waited, WaitEnd::Rejected),
-            _ => self.end_otherwise(waited, WaitEnd::Lost),
+            | Outcome::Flushed => self.count_other_wait_end(waited, WaitEnd::Rejected),
+            _ => self.count_other_wait_end(waited, WaitEnd::Lost),
         }
     }
 
     /// Counts the contact in `closed` if `outcome` is due to a closed queue.
-    pub(crate) fn end_closed(&mut self, outcome: Outcome) {
+    pub(crate) fn count_if_queue_closed(&mut self, outcome: Outcome) {
         let is_closed = matches!(outcome, Outcome::TurnedAwayClosed | Outcome::Flushed);
         add(&mut self.closed, u32::from(is_closed));
     }
@@ -267,14 +267,14 @@ impl QueueCounters {
     /// Counts a contact whose handling ended.
     pub(crate) fn handle(&mut self, talk: Millis, hold: Millis, wrap_up: Millis) {
         add(&mut self.handled, 1);
-        add_ms(&mut self.talk_ms, talk);
-        add_ms(&mut self.hold_ms, hold);
-        add_ms(&mut self.wrap_up_ms, wrap_up);
+        add_millis(&mut self.talk_ms, talk);
+        add_millis(&mut self.hold_ms, hold);
+        add_millis(&mut self.wrap_up_ms, wrap_up);
     }
 
     /// Adds the wrap-up of a contact whose handling was already counted.
     pub(crate) fn wrap_up(&mut self, spent: Millis) {
-        add_ms(&mut self.wrap_up_ms, spent);
+        add_millis(&mut self.wrap_up_ms, spent);
     }
 
     /// Counts a contact that became a callback. Its wait continues.
@@ -426,14 +426,14 @@ impl AgentCounters {
 
     pub(crate) fn handle(&mut self, talk: Millis, hold: Millis, wrap_up: Millis) {
         add(&mut self.handled, 1);
-        add_ms(&mut self.talk_ms, talk);
-        add_ms(&mut self.hold_ms, hold);
-        add_ms(&mut self.wrap_up_ms, wrap_up);
+        add_millis(&mut self.talk_ms, talk);
+        add_millis(&mut self.hold_ms, hold);
+        add_millis(&mut self.wrap_up_ms, wrap_up);
     }
 
     /// Adds the wrap-up of a contact whose handling was already counted.
     pub(crate) fn wrap_up(&mut self, spent: Millis) {
-        add_ms(&mut self.wrap_up_ms, spent);
+        add_millis(&mut self.wrap_up_ms, spent);
     }
 
     pub(crate) fn transfer(&mut self) {
@@ -448,13 +448,13 @@ impl AgentCounters {
         add(&mut self.rona, 1);
     }
 
-    pub(crate) fn spend(&mut self, handling: Millis, available: Millis) {
-        add_ms(&mut self.handling_ms, handling);
-        add_ms(&mut self.available_ms, available);
+    pub(crate) fn add_agent_time(&mut self, handling: Millis, available: Millis) {
+        add_millis(&mut self.handling_ms, handling);
+        add_millis(&mut self.available_ms, available);
     }
 
     pub(crate) fn work(&mut self, otherwise: Millis) {
-        add_ms(&mut self.at_work_ms, otherwise);
+        add_millis(&mut self.at_work_ms, otherwise);
     }
 
     /// Returns the occupancy: handling / (handling + available).
@@ -507,8 +507,8 @@ impl OutgoingCounters {
         let Self { calls, reached, handling_ms, talk_ms } = other;
         add(&mut self.calls, *calls);
         add(&mut self.reached, *reached);
-        add_ms(&mut self.handling_ms, Millis(*handling_ms));
-        add_ms(&mut self.talk_ms, Millis(*talk_ms));
+        add_millis(&mut self.handling_ms, Millis(*handling_ms));
+        add_millis(&mut self.talk_ms, Millis(*talk_ms));
     }
 
     pub(crate) fn call(&mut self) {
@@ -520,15 +520,15 @@ impl OutgoingCounters {
     }
 
     pub(crate) fn handle(&mut self, talk: Millis, hold: Millis, wrap_up: Millis) {
-        add_ms(&mut self.talk_ms, talk);
+        add_millis(&mut self.talk_ms, talk);
         for spent in [talk, hold, wrap_up] {
-            add_ms(&mut self.handling_ms, spent);
+            add_millis(&mut self.handling_ms, spent);
         }
     }
 
     /// Adds the wrap-up of an agent who transferred the customer.
     pub(crate) fn wrap_up(&mut self, spent: Millis) {
-        add_ms(&mut self.handling_ms, spent);
+        add_millis(&mut self.handling_ms, spent);
     }
 }
 

@@ -45,7 +45,7 @@ const DIGITS_MAX: usize = 15;
 /// For example, `Anna <Anna@Example.com>` becomes `anna@example.com`, and `00380 (44) 123-45-67`
 /// becomes `+380441234567`. Ids are unchanged.
 pub fn plain(written: &str) -> Cow<'_, str> {
-    let text = written.trim_matches(|c: char| c.is_whitespace() || is_mark(c));
+    let text = written.trim_matches(|c: char| c.is_whitespace() || is_invisible(c));
     let in_brackets = text.strip_suffix('>').and_then(|text| text.rsplit_once('<'));
     let text = in_brackets.map_or(text, |(_, address)| address);
     let is_scheme = |before: &str| SCHEMES.iter().any(|known| before.eq_ignore_ascii_case(known));
@@ -167,7 +167,7 @@ pub fn lacks_country(written: &str) -> bool {
 
 /// Returns whether `c` is invisible. Address books and messengers add bidirectional marks around
 /// copied numbers.
-fn is_mark(c: char) -> bool {
+fn is_invisible(c: char) -> bool {
     let is_direction = matches!(c, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}');
     is_direction || matches!(c, '\u{200b}' | '\u{2060}'..='\u{2069}' | '\u{feff}')
 }
@@ -178,16 +178,17 @@ fn is_space(c: char) -> bool {
 }
 
 /// Returns whether `c` is a separator between the digits of a number.
-fn is_filler(c: char) -> bool {
+fn is_digit_separator(c: char) -> bool {
     // Hyphens, dashes and the minus sign.
     let is_dash = matches!(c, '-' | '\u{2010}'..='\u{2015}' | '\u{2212}');
-    is_dash || matches!(c, '(' | ')' | '.' | '/') || is_space(c) || is_mark(c)
+    is_dash || matches!(c, '(' | ')' | '.' | '/') || is_space(c) || is_invisible(c)
 }
 
 /// Removes the separators from a number, along with a bracketed national prefix after the country
 /// code, as in `+380 (0)44`.
 pub fn without_fillers(written: &str) -> String {
-    let digits = |text: &str| -> String { text.chars().filter(|c| !is_filler(*c)).collect() };
+    let digits =
+        |text: &str| -> String { text.chars().filter(|c| !is_digit_separator(*c)).collect() };
     // In Italy, the 0 is part of the number.
     let is_country = |code: &str| {
         let code = code.strip_prefix('+').or_else(|| code.strip_prefix("00"));
@@ -221,12 +222,13 @@ pub fn is_withheld(written: &str) -> bool {
 /// Returns whether a word or digit string means that a number is withheld.
 fn is_nobody(name: &str) -> bool {
     // Without the `+`, the keypad digits of a short word could be a real number or id.
-    let is_surely_typed = || ["anonymous", "restricted"].iter().any(|word| is_typed(name, word));
+    let is_surely_typed =
+        || ["anonymous", "restricted"].iter().any(|word| is_keypad_spelling(name, word));
     name.bytes().all(|byte| matches!(byte, b'0' | b'+'))
         || is_surely_typed()
         || NOBODY.iter().any(|word| {
             name.eq_ignore_ascii_case(word)
-                || name.strip_prefix('+').is_some_and(|digits| is_typed(digits, word))
+                || name.strip_prefix('+').is_some_and(|digits| is_keypad_spelling(digits, word))
         })
 }
 
@@ -234,7 +236,7 @@ fn is_nobody(name: &str) -> bool {
 ///
 /// Some providers mark a withheld number this way, such as `+266696687`. No country has such
 /// numbers.
-fn is_typed(digits: &str, word: &str) -> bool {
+fn is_keypad_spelling(digits: &str, word: &str) -> bool {
     let key = |letter: u8| match letter {
         b'a'..=b'c' => b'2',
         b'd'..=b'f' => b'3',

@@ -23,7 +23,7 @@ pub(crate) struct OpenLine {
 
 /// All open call leases.
 #[derive(Clone, Default)]
-pub(crate) struct OpenLines {
+pub(crate) struct CallLeases {
     /// Lease expiry times by customer and contact.
     lines: BTreeMap<u64, BTreeMap<ContactId, AttendedTime>>,
     count: usize,
@@ -31,7 +31,7 @@ pub(crate) struct OpenLines {
     soonest: AttendedTime,
 }
 
-impl OpenLines {
+impl CallLeases {
     pub(crate) fn insert(&mut self, OpenLine { customer, contact, until }: OpenLine) {
         self.soonest = self.soonest.min(until);
         let before = self.lines.entry(customer).or_default().insert(contact, until);

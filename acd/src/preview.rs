@@ -15,7 +15,7 @@ mod newcomers;
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
-use self::newcomers::Doors;
+use self::newcomers::AdmissionOutcomes;
 pub use self::newcomers::Newcomers;
 use crate::board::{AgentTally, Board};
 use crate::centre::Centre;
@@ -41,7 +41,7 @@ pub struct Preview {
     pub before: Board,
     /// The centre after the commands.
     pub centre: Centre,
-    doors_before: Doors,
+    doors_before: AdmissionOutcomes,
 }
 
 /// The predicted outcome for a contact.
@@ -108,7 +108,7 @@ impl Centre {
                 break;
             }
         }
-        let (before, doors_before) = (self.board(), self.doors());
+        let (before, doors_before) = (self.board(), self.admission_outcomes());
         let mut events = Vec::new();
         let submissions = submissions.into_iter();
         let answers =

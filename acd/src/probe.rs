@@ -32,6 +32,6 @@ impl Centre {
     #[doc(hidden)]
     pub fn probe_best_contact(&self, agent: Slot<Agent>, medium: Medium) -> Option<Slot<Contact>> {
         let media = Media::of(&[medium]);
-        self.matcher.best_contact_of(agent, media, self.view())
+        self.matcher.best_contact_in_media(agent, media, self.view())
     }
 }

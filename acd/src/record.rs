@@ -162,7 +162,7 @@ impl ContactRecord {
     }
 
     /// Returns the last part of the history.
-    fn part(&self) -> Part<'_> {
+    fn last_history_part(&self) -> Part<'_> {
         Part::of(self.passages.as_deref(), &self.way)
     }
 
@@ -174,7 +174,7 @@ impl ContactRecord {
     /// Returns the distinct queues that the contact visited, in order.
     pub fn queues(&self) -> Vec<&QueueId> {
         let passed = self.passages.iter().flat_map(|passages| &passages.queues);
-        each_once(passed.chain(self.part().queues()).chain([&self.queue]))
+        deduplicated(passed.chain(self.last_history_part().queues()).chain([&self.queue]))
     }
 
     /// Returns the distinct sites that count the contact: those of its media and those of its
@@ -182,12 +182,14 @@ impl ContactRecord {
     pub fn sites(&self) -> Vec<&SiteId> {
         let came_to = self.origin.iter().map(|origin| &origin.site).chain([&self.site]);
         let passed = self.passages.iter().flat_map(|passages| &passages.sites);
-        each_once(came_to.chain(passed).chain(self.part().sites()).chain(&self.agent_site))
+        deduplicated(
+            came_to.chain(passed).chain(self.last_history_part().sites()).chain(&self.agent_site),
+        )
     }
 
     /// Returns the customer's [identifiers](customers), including [additional](Self::about) ones.
     pub fn customers(&self) -> Vec<String> {
-        somebody(&self.names())
+        canonical_identifiers(&self.names())
     }
 
     /// Returns the customer's identifiers in both canonical and original form. Earlier releases
@@ -203,7 +205,7 @@ impl ContactRecord {
 
     /// Returns the customer's identifiers in their original form.
     fn names(&self) -> Vec<String> {
-        as_written(self.channel, &self.attributes, Some(&self.about))
+        raw_identifiers(self.channel, &self.attributes, Some(&self.about))
     }
 
     /// Returns the customer's [primary identifier](customer).
@@ -214,13 +216,13 @@ impl ContactRecord {
     /// Returns the distinct agents with a failed offer after the [history chunks](Self::passages),
     /// in order.
     pub fn offered_in_vain(&self) -> Vec<&AgentId> {
-        each_once(self.part().offered_in_vain())
+        deduplicated(self.last_history_part().offered_in_vain())
     }
 
     /// Returns the distinct agents who answered the contact or had it last, in order.
     pub fn agents(&self) -> Vec<&AgentId> {
         let passed = self.passages.iter().flat_map(|passages| &passages.agents);
-        each_once(passed.chain(self.part().agents()).chain(&self.agent))
+        deduplicated(passed.chain(self.last_history_part().agents()).chain(&self.agent))
     }
 }
 
@@ -252,55 +254,59 @@ pub fn agents_on(way: &[Moment]) -> impl Iterator<Item = &AgentId> {
 ///
 /// These are the attributes `customer`, `from` (`to` for outbound calls) and `callback`.
 pub fn customers(channel: Channel, attributes: &Attributes) -> Vec<String> {
-    somebody(&as_written(channel, attributes, None))
+    canonical_identifiers(&raw_identifiers(channel, attributes, None))
 }
 
 /// Returns the identifiers that are not withheld, in [canonical] form.
-pub(crate) fn somebody(written: &[String]) -> Vec<String> {
+pub(crate) fn canonical_identifiers(written: &[String]) -> Vec<String> {
     let names = written.iter().filter(|name| !is_withheld(name));
-    each_once(names.map(|name| canonical(name).into_owned()))
+    deduplicated(names.map(|name| canonical(name).into_owned()))
 }
 
 /// Returns every form of the identifiers that an erasure may have hashed: plain, original and, from
 /// feature level 5, canonical.
 pub(crate) fn erasure_names(written: Vec<String>, level: u32) -> Vec<String> {
-    let canonical = if level >= crate::rules::LEVEL_5 { somebody(&written) } else { Vec::new() };
+    let canonical =
+        if level >= crate::rules::LEVEL_5 { canonical_identifiers(&written) } else { Vec::new() };
     let names = written.iter().filter(|name| !is_withheld(name));
     let plain: Vec<_> = names.map(|name| plain(name).into_owned()).collect();
-    each_once(plain.into_iter().chain(written).chain(canonical))
+    deduplicated(plain.into_iter().chain(written).chain(canonical))
 }
 
 /// Returns the identifiers of a contact's customer in their original form, including
 /// [additional](ContactRecord::about) ones.
-pub(crate) fn as_written(
+pub(crate) fn raw_identifiers(
     channel: Channel,
     attributes: &Attributes,
     about: Option<&Attributes>,
 ) -> Vec<String> {
     let further = about.into_iter().flat_map(|about| names(Channel::Voice, about));
-    each_once(names(channel, attributes).chain(further).map(String::from))
+    deduplicated(names(channel, attributes).chain(further).map(String::from))
 }
 
 fn names(channel: Channel, attributes: &Attributes) -> impl Iterator<Item = &str> {
-    named(channel, attributes).map(|(_, value)| value)
+    identifier_attributes(channel, attributes).map(|(_, value)| value)
 }
 
 /// Returns the customer's identifiers as pairs of attribute name and value.
-fn named(channel: Channel, attributes: &Attributes) -> impl Iterator<Item = (&str, &str)> {
+fn identifier_attributes(
+    channel: Channel,
+    attributes: &Attributes,
+) -> impl Iterator<Item = (&str, &str)> {
     let is_name = move |name: &str| match name {
         "customer" | "callback" => true,
         "from" => channel != Channel::Outgoing,
         "to" => channel == Channel::Outgoing,
         _ => false,
     };
-    attributes.items(is_name).filter(|(_, value)| can_name(value))
+    attributes.items(is_name).filter(|(_, value)| is_valid_identifier(value))
 }
 
 /// Returns the identifiers that are unique to a contact's customer.
 ///
 /// Withheld numbers are excluded. For a callback only the callback number counts, because the
 /// originating number may be shared, for example within a company.
-pub(crate) fn own_names(
+pub(crate) fn unique_identifiers(
     channel: Channel,
     attributes: &Attributes,
 ) -> impl Iterator<Item = Cow<'_, str>> {
@@ -310,20 +316,21 @@ pub(crate) fn own_names(
     };
     let is_own = move |(name, value): &(&str, &str)| {
         let is_reached = || called.is_none_or(|(_, number)| plain(number) == plain(value));
-        !is_withheld(value) && (*name == "customer" || !is_word(value) && is_reached())
+        !is_withheld(value)
+            && (*name == "customer" || !is_placeholder_address(value) && is_reached())
     };
-    named(channel, attributes).filter(is_own).map(|(_, value)| plain(value))
+    identifier_attributes(channel, attributes).filter(is_own).map(|(_, value)| plain(value))
 }
 
 /// Returns whether an address has neither a digit nor an `@`. People and PBXs put such
 /// placeholders, in any language, in place of a number, so many customers share them.
-fn is_word(address: &str) -> bool {
+fn is_placeholder_address(address: &str) -> bool {
     address.bytes().all(|byte| !byte.is_ascii_digit() && byte != b'@')
 }
 
 /// Returns whether `text` is a valid customer identifier: 1 to [`limits::CUSTOMER_BYTES_MAX`]
 /// bytes, without NUL.
-pub(crate) fn can_name(text: &str) -> bool {
+pub(crate) fn is_valid_identifier(text: &str) -> bool {
     (1..=limits::CUSTOMER_BYTES_MAX).contains(&text.len()) && !text.contains('\0')
 }
 
@@ -344,11 +351,11 @@ pub fn customer(channel: Channel, attributes: &Attributes) -> Option<String> {
             }
         }
     }
-    let name = customer.or(address.filter(|address| !is_word(address))).or(left)?;
+    let name = customer.or(address.filter(|address| !is_placeholder_address(address))).or(left)?;
     Some(canonical(name).into_owned())
 }
 
-pub(crate) fn each_once<T: PartialEq>(items: impl Iterator<Item = T>) -> Vec<T> {
+pub(crate) fn deduplicated<T: PartialEq>(items: impl Iterator<Item = T>) -> Vec<T> {
     let mut once = Vec::new();
     for item in items {
         if !once.contains(&item) {
@@ -527,13 +534,13 @@ pub fn of_entry(centre: &Centre, events: &[Event]) -> Vec<Record> {
                 continue;
             }
             Event::Agent { agent, what: AgentEvent::WrapUpEnded { contact } }
-                if centre.goes_by(3) && is_late(contact) =>
+                if centre.supports_level(3) && is_late(contact) =>
             {
                 let (contact, what) = (contact.clone(), Amended::WrappedUp(agent.clone()));
                 records.push(Record::Amendment(Box::new(Amendment { contact, what })));
                 continue;
             }
-            Event::Contact { contact, what } if centre.goes_by(3) => (contact, what),
+            Event::Contact { contact, what } if centre.supports_level(3) => (contact, what),
             _ => continue,
         };
         let is_late = || is_late(contact);

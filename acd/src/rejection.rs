@@ -9,7 +9,7 @@ mod declared;
 use alloc::{boxed::Box, string::String, vec::Vec};
 use core::fmt;
 
-use self::declared::{OWN_WORDS, named, refusals};
+use self::declared::{FREE_FORM_TEMPLATE, named, refusals};
 use crate::ids::{ContactId, DrillId, NodeId, Revision};
 use crate::roles::Roles;
 use crate::time::LogTime;

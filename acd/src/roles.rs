@@ -111,15 +111,17 @@ pub struct Principal {
 }
 
 /// The roles that may report customer actions; any one suffices.
-pub(crate) const FOR_CUSTOMERS: Roles = Roles(1 << Role::Ingress as u8 | 1 << Role::Gateway as u8);
+pub(crate) const CUSTOMER_ACTION_ROLES: Roles =
+    Roles(1 << Role::Ingress as u8 | 1 << Role::Gateway as u8);
 /// The roles reserved for machines, which authenticate with certificates and API keys instead of
 /// signing in.
-pub const OF_MACHINES: Roles = Roles(FOR_CUSTOMERS.0 | 1 << Role::Wallboard as u8);
+pub const OF_MACHINES: Roles = Roles(CUSTOMER_ACTION_ROLES.0 | 1 << Role::Wallboard as u8);
 /// The roles that may perform agent actions on a contact; any one suffices.
-pub(crate) const FOR_WORK: Roles = Roles(1 << Role::Agent as u8 | 1 << Role::Gateway as u8);
+pub(crate) const AGENT_ACTION_ROLES: Roles =
+    Roles(1 << Role::Agent as u8 | 1 << Role::Gateway as u8);
 
 /// The roles that cannot be scoped, because they assign scopes or act on behalf of many principals.
-pub(crate) const UNLIMITED: Roles =
+pub(crate) const UNSCOPED_ROLES: Roles =
     Roles(1 << Role::Admin as u8 | 1 << Role::Gateway as u8 | 1 << Role::Node as u8);
 
 /// Returns the roles that permit `command`; any one suffices. See

@@ -31,7 +31,7 @@ pub(crate) struct Profiles {
 
 impl Profiles {
     /// Minimum size at which pruning is worthwhile.
-    const FULL_MIN: usize = 64;
+    const PRUNE_SIZE_MIN: usize = 64;
 
     fn share(&mut self, profile: Profile) -> Arc<Profile> {
         if let Some(known) = self.known.get(&profile) {
@@ -39,7 +39,7 @@ impl Profiles {
         }
         if self.known.len() >= self.full {
             self.known.retain(|profile| Arc::strong_count(profile) > 1);
-            self.full = (2 * self.known.len()).max(Self::FULL_MIN);
+            self.full = (2 * self.known.len()).max(Self::PRUNE_SIZE_MIN);
         }
         let profile = Arc::new(profile);
         self.known.insert(profile.clone());
@@ -151,7 +151,7 @@ mod tests {
             config.capacity.max = [number as u8, (number >> 8) as u8, 0, 1];
             drop(RosterEntry::new(config, &mut profiles));
         }
-        assert!(profiles.known.len() <= 2 * Profiles::FULL_MIN, "{}", profiles.known.len());
+        assert!(profiles.known.len() <= 2 * Profiles::PRUNE_SIZE_MIN, "{}", profiles.known.len());
         assert!(Arc::ptr_eq(&entry(&mut profiles, 1, 10).profile, &kept.profile));
     }
 }

@@ -11,7 +11,7 @@
 //! - Declare the level of each new command in its [`Terms`](crate::command::Terms). Below that
 //!   level, all nodes reject the command as unknown and leave no trace, as an older binary would
 //!   (`Centre::execute`).
-//! - Gate every change to `apply`, the state hash, snapshots and records on `Centre::goes_by`.
+//! - Gate every change to `apply`, the state hash, snapshots and records on `Centre::supports_level`.
 //! - Declare the level of each new *field* of an object in [`config::options`](crate::config).
 //! - List each new command, and each new *field* of an existing command, in `proto::older`. Below
 //!   its level, all nodes skip it as an older binary would, so it must have no effect there.

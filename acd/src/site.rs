@@ -155,7 +155,7 @@ impl Site {
     }
 
     /// Returns the sites whose phones are unreachable from this site, ordered by id.
-    pub(crate) fn cut_off_sites(&self) -> Vec<SiteId> {
+    pub(crate) fn unreachable_sites(&self) -> Vec<SiteId> {
         self.cut_off.iter().map(|cut_off| cut_off.site.clone()).collect()
     }
 

@@ -21,7 +21,7 @@ use crate::text::Label;
 use crate::time::LogTime;
 
 /// The OpenSSH key types that are still considered secure.
-const KINDS: [&str; 7] = [
+const SECURE_KEY_TYPES: [&str; 7] = [
     "ssh-ed25519",
     "ecdsa-sha2-nistp256",
     "ecdsa-sha2-nistp384",
@@ -36,7 +36,7 @@ const PROGRAM: &str = "quorumcall-key";
 /// The key type of a sign-in session. It is followed by the SHA-256 of the secret, in hex.
 const SESSION: &str = "quorumcall-session";
 /// The key type of an invitation. It is followed by the SHA-256 of the secret, in hex.
-const INVITATION: &str = "quorumcall-invitation";
+const INVITATION_KEY_TYPE: &str = "quorumcall-invitation";
 /// Length of a SHA-256 hash.
 const HASH_BYTES: usize = 32;
 
@@ -53,14 +53,14 @@ impl PublicKey {
     /// text.
     pub fn new(text: &str) -> Result<Self, Rejection> {
         let is_key = |(kind, key): (&str, &str)| {
-            if [PROGRAM, SESSION, INVITATION].contains(&kind) {
+            if [PROGRAM, SESSION, INVITATION_KEY_TYPE].contains(&kind) {
                 let is_digit = |b: u8| matches!(b, b'0'..=b'9' | b'a'..=b'f');
                 return key.len() == 2 * HASH_BYTES && key.bytes().all(is_digit);
             }
             let digits = key.trim_end_matches('=');
             let is_digit = |b: u8| b.is_ascii_alphanumeric() || b == b'+' || b == b'/';
             // Every key starts with the length of its type name, which encodes as `AAAA`.
-            KINDS.contains(&kind)
+            SECURE_KEY_TYPES.contains(&kind)
                 && key.len() % 4 == 0
                 && key.len() - digits.len() <= 2
                 && digits.starts_with("AAAA")
@@ -77,20 +77,20 @@ impl PublicKey {
 
     /// Creates an API key from the SHA-256 of its secret.
     pub fn of_program(hash: [u8; HASH_BYTES]) -> Self {
-        Self::of_secret(PROGRAM, hash)
+        Self::with_secret_hash(PROGRAM, hash)
     }
 
     /// Creates a session key from the SHA-256 of its secret.
     pub fn of_session(hash: [u8; HASH_BYTES]) -> Self {
-        Self::of_secret(SESSION, hash)
+        Self::with_secret_hash(SESSION, hash)
     }
 
     /// Creates an invitation key from the SHA-256 of its secret.
     pub fn of_invitation(hash: [u8; HASH_BYTES]) -> Self {
-        Self::of_secret(INVITATION, hash)
+        Self::with_secret_hash(INVITATION_KEY_TYPE, hash)
     }
 
-    fn of_secret(kind: &str, hash: [u8; HASH_BYTES]) -> Self {
+    fn with_secret_hash(kind: &str, hash: [u8; HASH_BYTES]) -> Self {
         let digits: String = hash.iter().map(|byte| format!("{byte:02x}")).collect();
         Self(format!("{kind} {digits}").into())
     }
@@ -108,7 +108,7 @@ impl PublicKey {
     /// Returns `true` if this is an invitation key. Any key that is not an API, session or
     /// invitation key is an SSH key.
     pub fn is_invitation(&self) -> bool {
-        self.kind() == INVITATION
+        self.kind() == INVITATION_KEY_TYPE
     }
 
     fn kind(&self) -> &str {

@@ -234,7 +234,7 @@ impl<T: Entity> Table<T> {
     ///
     /// Panics if the slot is empty, like [`Table::get`].
     pub(crate) fn get_mut(&mut self, slot: Slot<T>) -> &mut T {
-        self.note(slot.number);
+        self.mark_changed(slot.number);
         match self.value_mut(slot.number) {
             Some(value) => value,
             None => unreachable!("an empty slot is referred to"),
@@ -243,7 +243,7 @@ impl<T: Entity> Table<T> {
 
     /// Marks a slot as changed. Checks only recent entries for duplicates, because a command writes
     /// few entities, mostly repeatedly.
-    fn note(&mut self, number: u32) {
+    fn mark_changed(&mut self, number: u32) {
         if !self.changed.iter().rev().take(4).any(|noted| *noted == number) {
             self.changed.push(number);
         }
@@ -266,7 +266,7 @@ impl<T: Entity> Table<T> {
         let notes = &self.notes;
         self.index.insert_unique(key_hash, number, |number| notes[*number as usize].key_hash);
         self.len += 1;
-        self.note(number);
+        self.mark_changed(number);
         Slot::new(number)
     }
 
@@ -284,14 +284,14 @@ impl<T: Entity> Table<T> {
         }
         self.free.push(number);
         self.len -= 1;
-        self.note(number);
+        self.mark_changed(number);
         value
     }
 
     /// Ends a command: calls `each` for every changed slot, in arbitrary order, and queues the slot
     /// for rehashing.
     #[inline]
-    pub(crate) fn each_changed(&mut self, mut each: impl FnMut(Slot<T>, Option<&T>)) {
+    pub(crate) fn drain_changed(&mut self, mut each: impl FnMut(Slot<T>, Option<&T>)) {
         while let Some(number) = self.changed.pop() {
             if self.is_unhashed.insert(number) {
                 self.unhashed.push_back(number);
@@ -321,7 +321,7 @@ impl<T: Entity> Table<T> {
     }
 
     /// Captures the sum for later evaluation. Copies one pointer per pending entity.
-    pub(crate) fn unhashed(&self) -> Unhashed<T> {
+    pub(crate) fn unhashed(&self) -> PartialHashSum<T> {
         let is_new = |number: &&u32| !self.is_unhashed.contains(**number);
         let mut changed: Vec<u32> = self.changed.iter().filter(is_new).copied().collect();
         changed.sort_unstable();
@@ -332,7 +332,7 @@ impl<T: Entity> Table<T> {
             others = others.wrapping_sub(self.notes[number].counted());
             waiting.push((self.pages[number / PAGE].clone(), number % PAGE));
         }
-        Unhashed { waiting, others }
+        PartialHashSum { waiting, others }
     }
 
     /// Recomputes the sum from scratch, which detects corruption in unmodified entities.
@@ -369,14 +369,14 @@ impl<T: Entity> Find<T> for Table<T> {
 }
 
 /// A point-in-time sum of a table's hashes, with some entities still to be hashed.
-pub(crate) struct Unhashed<T: Entity> {
+pub(crate) struct PartialHashSum<T: Entity> {
     /// Page and offset of each pending entity. The slot is empty if the entity was removed.
     waiting: Vec<(Page<T>, usize)>,
     /// Wrapping sum of the hashes of all other entities.
     others: u128,
 }
 
-impl<T: Entity> Unhashed<T> {
+impl<T: Entity> PartialHashSum<T> {
     /// Returns the wrapping sum of all entities' hashes.
     pub(crate) fn sum(&self, names: T::Names<'_>, digest: &mut Digest) -> u128 {
         let waiting = self.waiting.iter().filter_map(|(page, place)| page[*place].as_ref());
@@ -496,7 +496,7 @@ mod tests {
             let sum = table.recompute_sum((), &mut digest);
             assert_eq!(table.sum((), &mut digest), sum, "before the command is over");
             let mut told = BTreeMap::new();
-            table.each_changed(|slot, thing| {
+            table.drain_changed(|slot, thing| {
                 told.insert(slot, thing.is_some());
             });
             assert_eq!(told.len(), slots.len());

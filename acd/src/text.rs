@@ -92,7 +92,7 @@ impl Notes {
     /// typing. Other new lines are appended. The caller must check the length of the result before
     /// storing it.
     pub fn and(&self, others: &Self) -> Self {
-        let new: Vec<&str> = others.lines_beyond(self).collect();
+        let new: Vec<&str> = others.lines_not_in(self).collect();
         if new.is_empty() {
             return self.clone();
         }
@@ -112,11 +112,11 @@ impl Notes {
     /// Returns the lines missing from `others`. A line is present if a line in `others` starts with
     /// it.
     pub fn beyond(&self, others: &Self) -> Self {
-        let lines: Vec<&str> = self.lines_beyond(others).collect();
+        let lines: Vec<&str> = self.lines_not_in(others).collect();
         Self(EcoString::from(lines.join("\n")))
     }
 
-    fn lines_beyond<'a>(&'a self, others: &'a Self) -> impl Iterator<Item = &'a str> {
+    fn lines_not_in<'a>(&'a self, others: &'a Self) -> impl Iterator<Item = &'a str> {
         let has = move |line: &str| others.0.lines().any(|known| known.starts_with(line));
         self.0.lines().filter(move |line| !line.trim().is_empty() && !has(line))
     }

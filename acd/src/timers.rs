@@ -18,7 +18,7 @@ use crate::time::{AttendedTime, Clocks, LogTime};
 /// Owner of a deadline. The order breaks ties between deadlines at the same instant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
-pub(crate) enum Owner {
+pub(crate) enum DeadlineOwner {
     Site = 0,
     Queue = 1,
     Calendar = 2,
@@ -27,7 +27,7 @@ pub(crate) enum Owner {
 }
 
 const OWNERS: usize = 5;
-const NOWHERE: u32 = u32::MAX;
+const NO_POSITION: u32 = u32::MAX;
 const NEVER: u64 = u64::MAX;
 const ARITY: usize = 4;
 
@@ -38,11 +38,11 @@ struct Entry {
     /// entity's sequence number. Unlike the slot, this is identical on every replica.
     tie: u64,
     slot: u32,
-    owner: Owner,
+    owner: DeadlineOwner,
 }
 
 impl Entry {
-    fn new(due: u64, owner: Owner, seq: Seq, slot: u32) -> Self {
+    fn new(due: u64, owner: DeadlineOwner, seq: Seq, slot: u32) -> Self {
         Self { due, tie: (owner as u64) << 56 | seq.0, slot, owner }
     }
 
@@ -62,7 +62,7 @@ struct Deadline {
     at: u32,
 }
 
-const VACANT: Deadline = Deadline { due: NEVER, seq: Seq(0), at: NOWHERE };
+const VACANT: Deadline = Deadline { due: NEVER, seq: Seq(0), at: NO_POSITION };
 
 #[derive(Clone, Default)]
 struct Heap {
@@ -72,24 +72,24 @@ struct Heap {
 }
 
 impl Heap {
-    fn due(&self, owner: Owner, slot: u32) -> Option<u64> {
+    fn due(&self, owner: DeadlineOwner, slot: u32) -> Option<u64> {
         let deadline = self.deadlines[owner as usize].get(slot as usize)?;
         (deadline.due != NEVER).then_some(deadline.due)
     }
 
     /// Updates a deadline. Inlined because most deadlines are unchanged after a command.
     #[inline]
-    fn set(&mut self, owner: Owner, slot: u32, seq: Seq, due: Option<u64>) {
+    fn set(&mut self, owner: DeadlineOwner, slot: u32, seq: Seq, due: Option<u64>) {
         let known = self.deadlines[owner as usize].get(slot as usize).unwrap_or(&VACANT);
         let due = due.unwrap_or(NEVER);
         if known.due != due || due != NEVER && known.seq != seq {
-            self.change(owner, slot, seq, due);
+            self.set_slow(owner, slot, seq, due);
         }
     }
 
     /// The slow path of [`Self::set`], kept separate so that the fast path is inlined.
     #[inline(never)]
-    fn change(&mut self, owner: Owner, slot: u32, seq: Seq, due: u64) {
+    fn set_slow(&mut self, owner: DeadlineOwner, slot: u32, seq: Seq, due: u64) {
         let deadlines = &mut self.deadlines[owner as usize];
         if deadlines.len() <= slot as usize {
             deadlines.resize(slot as usize + 1, VACANT);
@@ -97,18 +97,18 @@ impl Heap {
         let deadline = &mut deadlines[slot as usize];
         (deadline.due, deadline.seq) = (due, seq);
         let (entry, at) = (Entry::new(due, owner, seq, slot), deadline.at);
-        if at == NOWHERE {
+        if at == NO_POSITION {
             self.entries.push(entry);
-            self.rise(self.entries.len() - 1, entry);
+            self.sift_up(self.entries.len() - 1, entry);
         } else if entry.rank() < self.entries[at as usize].rank() {
-            self.rise(at as usize, entry);
+            self.sift_up(at as usize, entry);
         } else if at == 0 {
-            self.correct_first();
+            self.fix_stale_root();
         }
     }
 
     /// Corrects stale entries until the root holds the earliest deadline.
-    fn correct_first(&mut self) {
+    fn fix_stale_root(&mut self) {
         while let Some(first) = self.entries.first() {
             let Entry { owner, slot, .. } = *first;
             let deadline = &mut self.deadlines[owner as usize][slot as usize];
@@ -117,20 +117,20 @@ impl Heap {
                 return;
             }
             if deadline.due != NEVER {
-                self.sink(right);
+                self.sift_down(right);
                 continue;
             }
-            deadline.at = NOWHERE;
+            deadline.at = NO_POSITION;
             if let Some(last) = self.entries.pop()
                 && !self.entries.is_empty()
             {
-                self.sink(last);
+                self.sift_down(last);
             }
         }
     }
 
     /// Sifts `entry` up from position `from`, writing it only once.
-    fn rise(&mut self, from: usize, entry: Entry) {
+    fn sift_up(&mut self, from: usize, entry: Entry) {
         let (mut at, rank) = (from, entry.rank());
         while at > 0 {
             let parent = (at - 1) / ARITY;
@@ -144,7 +144,7 @@ impl Heap {
     }
 
     /// Replaces the root with `entry` and sifts it down.
-    fn sink(&mut self, entry: Entry) {
+    fn sift_down(&mut self, entry: Entry) {
         let (mut at, rank) = (0, entry.rank());
         loop {
             let first = at * ARITY + 1;
@@ -174,7 +174,7 @@ impl Heap {
 /// A deadline that is due.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Due {
-    pub(crate) owner: Owner,
+    pub(crate) owner: DeadlineOwner,
     pub(crate) slot: u32,
     /// Whether the deadline is in attended time.
     pub(crate) attended: bool,
@@ -191,7 +191,7 @@ impl Timers {
     /// Updates an entity's deadlines on both clocks.
     pub(crate) fn set(
         &mut self,
-        owner: Owner,
+        owner: DeadlineOwner,
         slot: u32,
         seq: Seq,
         review: Option<LogTime>,
@@ -204,7 +204,7 @@ impl Timers {
     /// Removes and returns the earliest due deadline.
     ///
     /// Deadlines are ordered by due time in log time, then attended before log time, then by
-    /// `Owner`, then by sequence number.
+    /// `DeadlineOwner`, then by sequence number.
     pub(crate) fn pop_due(&mut self, clocks: Clocks) -> Option<Due> {
         let attended = self.next_attended(clocks).filter(|due| *due <= clocks.now);
         let log = self.next_log().filter(|due| *due <= clocks.now);
@@ -220,7 +220,12 @@ impl Timers {
     }
 
     /// Removes and returns a due deadline of the given entity, if any.
-    pub(crate) fn take_due(&mut self, owner: Owner, slot: u32, clocks: Clocks) -> Option<Due> {
+    pub(crate) fn take_due(
+        &mut self,
+        owner: DeadlineOwner,
+        slot: u32,
+        clocks: Clocks,
+    ) -> Option<Due> {
         let due = |heap: &Heap, now: u64| heap.due(owner, slot).filter(|due| *due <= now);
         let attended = due(&self.attended, clocks.attended().0);
         let log = due(&self.log, clocks.now.0);
@@ -265,22 +270,22 @@ mod tests {
     #[test]
     fn deadlines_fire_by_time_then_owner_then_seq() {
         let mut t = Timers::default();
-        t.set(Owner::Contact, 7, Seq(1), Some(LogTime(10)), None);
-        t.set(Owner::Contact, 3, Seq(2), Some(LogTime(10)), None);
-        t.set(Owner::Site, 0, Seq(9), Some(LogTime(10)), None);
-        t.set(Owner::Contact, 1, Seq(3), Some(LogTime(9)), None);
+        t.set(DeadlineOwner::Contact, 7, Seq(1), Some(LogTime(10)), None);
+        t.set(DeadlineOwner::Contact, 3, Seq(2), Some(LogTime(10)), None);
+        t.set(DeadlineOwner::Site, 0, Seq(9), Some(LogTime(10)), None);
+        t.set(DeadlineOwner::Contact, 1, Seq(3), Some(LogTime(9)), None);
         let mut order = vec![];
         while let Some(due) = t.pop_due(at(10, 0)) {
             order.push((due.owner, due.slot));
         }
-        use Owner::{Contact, Site};
+        use DeadlineOwner::{Contact, Site};
         assert_eq!(order, [(Contact, 1), (Site, 0), (Contact, 7), (Contact, 3)]);
     }
 
     #[test]
     fn gap_delays_only_attended_deadlines() {
         let mut t = Timers::default();
-        t.set(Owner::Contact, 0, Seq(1), Some(LogTime(100)), Some(AttendedTime(50)));
+        t.set(DeadlineOwner::Contact, 0, Seq(1), Some(LogTime(100)), Some(AttendedTime(50)));
         assert_eq!(t.next(at(0, 0)), Some(LogTime(50)));
         assert_eq!(t.next(at(60, 60)), Some(LogTime(100)));
         let first = t.pop_due(at(110, 60)).unwrap();
@@ -292,14 +297,14 @@ mod tests {
         let mut t = Timers::default();
         for slot in 0..200u32 {
             let due = LogTime(u64::from(slot) * 7919 % 1000);
-            t.set(Owner::Agent, slot, Seq(u64::from(slot)), Some(due), None);
+            t.set(DeadlineOwner::Agent, slot, Seq(u64::from(slot)), Some(due), None);
         }
         for slot in (0..200u32).step_by(3) {
-            t.set(Owner::Agent, slot, Seq(u64::from(slot)), None, None);
+            t.set(DeadlineOwner::Agent, slot, Seq(u64::from(slot)), None, None);
         }
         for slot in (1..200u32).step_by(3) {
             let due = Some(LogTime(u64::from(slot) * 31 % 1000));
-            t.set(Owner::Agent, slot, Seq(u64::from(slot)), due, None);
+            t.set(DeadlineOwner::Agent, slot, Seq(u64::from(slot)), due, None);
         }
         let mut last = 0;
         let mut count = 0;
@@ -324,7 +329,7 @@ mod tests {
         let (mut now, mut fired) = (0, 0);
         for step in 0..20_000 {
             let slot = below(50) as u32;
-            let owner = if below(4) == 0 { Owner::Agent } else { Owner::Contact };
+            let owner = if below(4) == 0 { DeadlineOwner::Agent } else { DeadlineOwner::Contact };
             match below(10) {
                 0 => now += below(20),
                 1 => {

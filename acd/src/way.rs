@@ -165,7 +165,7 @@ impl Happened {
 }
 
 /// Number of history events of a contact that is answered on the first offer.
-const MOST_HAVE: usize = 6;
+const TYPICAL_EVENT_COUNT: usize = 6;
 
 /// The history of a live contact. Empty while the contact has only waited in its first queue.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -245,7 +245,7 @@ impl Way {
     }
 
     /// Updates the summary with a chunk that was [removed](Self::take_first).
-    pub(crate) fn note_passage(&mut self, passage: &Passage) {
+    pub(crate) fn summarise_chunk(&mut self, passage: &Passage) {
         self.passages = Some(Box::new(Passages::with(self.passages.take(), passage)));
     }
 
@@ -259,7 +259,7 @@ impl Way {
 
     pub(crate) fn note(&mut self, moment: Moment) {
         if self.moments.is_empty() {
-            self.moments.reserve(MOST_HAVE);
+            self.moments.reserve(TYPICAL_EVENT_COUNT);
         }
         self.moments.push(moment);
     }

@@ -132,13 +132,13 @@ impl Failure {
 /// removed.
 pub(crate) fn told(error: &ClientError) -> String {
     match error.refusal() {
-        Some(refused) => told_refusal(&refused),
+        Some(refused) => rejection_message(&refused),
         None => received(&plain(&error.to_string())).into_owned(),
     }
 }
 
 /// Like `told`, for a rejection reported by a node.
-pub(crate) fn told_refusal(Refused { code, message, values, .. }: &Refused) -> String {
+pub(crate) fn rejection_message(Refused { code, message, values, .. }: &Refused) -> String {
     plain(&refusal(code, message, values)).into_owned()
 }
 

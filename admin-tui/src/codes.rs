@@ -7,7 +7,7 @@ use std::sync::OnceLock;
 static CODES: OnceLock<fn() -> Vec<&'static str>> = OnceLock::new();
 
 /// Registers the function that lists the codes.
-pub fn list_by(codes: fn() -> Vec<&'static str>) {
+pub fn register_codes(codes: fn() -> Vec<&'static str>) {
     // Later calls register the same function, so they can be ignored.
     _ = CODES.set(codes);
 }

@@ -13,15 +13,15 @@ use tokio::time::timeout;
 
 use crate::access::{Access, addresses};
 use crate::failure::{ErrorCode, Failure};
-use crate::options::{OnIsland, Options};
+use crate::options::{IslandConnection, Options};
 
 /// How long node discovery may outlast the command.
-const NAMED_WITHIN: Duration = Duration::from_millis(300);
+const DISCOVERY_TIMEOUT: Duration = Duration::from_millis(300);
 
 /// A blocking connection to the cluster named by the options, for one request at a time.
 ///
 /// A background thread keeps the connections alive while waiting for user input.
-pub(crate) struct Conversation {
+pub(crate) struct ClusterConnection {
     runtime: Runtime,
     client: Client,
     identity: Identity,
@@ -33,12 +33,12 @@ pub(crate) struct Conversation {
     learning: Option<JoinHandle<Option<api::ClusterStatus>>>,
 }
 
-impl Conversation {
+impl ClusterConnection {
     /// Prepares the connection without contacting any node.
     pub(crate) fn open(options: &Options) -> Result<Self, Failure> {
         let (identity, Access { endpoints, .. }) = options.who()?;
         let (identity, endpoints) = match &options.island {
-            Some(OnIsland { endpoint, epoch }) => {
+            Some(IslandConnection { endpoint, epoch }) => {
                 (identity.on_island(*epoch), vec![endpoint.clone()])
             }
             None => (identity, endpoints),
@@ -60,7 +60,7 @@ impl Conversation {
         };
         let are_named = !endpoints.is_empty();
         let learns = !are_named && options.visit.is_none() && !options.knows_nodes;
-        let learning = learns.then(|| runtime.spawn(name_nodes(client.clone())));
+        let learning = learns.then(|| runtime.spawn(discover_nodes(client.clone())));
         let endpoints = if are_named { endpoints } else { identity.endpoints.clone() };
         Ok(Self { runtime, client, identity, endpoints, are_named, learning })
     }
@@ -83,11 +83,11 @@ impl Conversation {
     ///
     /// The operator's own identity may list a single node, which would be a single point of failure
     /// for the new identity.
-    pub(crate) fn nodes_for_others(&self) -> Vec<String> {
+    pub(crate) fn identity_endpoints(&self) -> Vec<String> {
         if self.are_named {
             return self.endpoints.clone();
         }
-        if let Some(cluster) = self.runtime.block_on(name_nodes(self.client.clone())) {
+        if let Some(cluster) = self.runtime.block_on(discover_nodes(self.client.clone())) {
             self.identity.remember(&addresses(&cluster));
         }
         self.identity.nodes()
@@ -108,10 +108,10 @@ impl Conversation {
     }
 }
 
-impl Drop for Conversation {
+impl Drop for ClusterConnection {
     fn drop(&mut self) {
         let Some(learning) = self.learning.take() else { return };
-        let named = self.runtime.block_on(async { timeout(NAMED_WITHIN, learning).await });
+        let named = self.runtime.block_on(async { timeout(DISCOVERY_TIMEOUT, learning).await });
         if let Ok(Ok(Some(cluster))) = named {
             self.identity.remember(&addresses(&cluster));
         }
@@ -119,7 +119,7 @@ impl Drop for Conversation {
 }
 
 /// Fetches the cluster's nodes, or `None` if no node has a current view.
-async fn name_nodes(client: Client) -> Option<api::ClusterStatus> {
+async fn discover_nodes(client: Client) -> Option<api::ClusterStatus> {
     let ask = api::GetClusterRequest { linearizable: false };
     client.ask(ask).await.ok().filter(is_current)?.cluster
 }

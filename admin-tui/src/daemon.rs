@@ -18,7 +18,7 @@ impl Daemon {
     /// # Errors
     ///
     /// Fails if the operating system cannot report its path.
-    pub fn this_program() -> io::Result<Self> {
+    pub fn for_current_exe() -> io::Result<Self> {
         env::current_exe().map(Self)
     }
 

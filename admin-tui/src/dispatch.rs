@@ -21,12 +21,12 @@ pub(crate) fn dispatch(
     out: &mut dyn Write,
 ) -> Result<Answer, Failure> {
     match cli.options.output {
-        Output::Json => for_programs(|| carry_out(cli, terminal, out)),
-        Output::Table | Output::Markdown => carry_out(cli, terminal, out),
+        Output::Json => for_programs(|| run_command(cli, terminal, out)),
+        Output::Table | Output::Markdown => run_command(cli, terminal, out),
     }
 }
 
-fn carry_out(
+fn run_command(
     cli: &Cli,
     terminal: &mut dyn Terminal,
     out: &mut dyn Write,

@@ -201,7 +201,7 @@ impl Failure {
     }
 
     /// Creates the failure for a response that violates the cluster's guarantees.
-    pub fn not_as_expected(why: String) -> Self {
+    pub fn unexpected_response(why: String) -> Self {
         Self::new(
             ErrorCode::NotAsExpected,
             tr!("the cluster did not keep a promise"),

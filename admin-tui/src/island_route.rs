@@ -11,9 +11,9 @@ use proto::api::v1::islands_client::IslandsClient;
 use tokio::time::{sleep, timeout};
 
 use crate::cli::{ANSWER_WITHIN, AgentVerb, Command};
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::Failure;
-use crate::options::{OnIsland, Options};
+use crate::options::{IslandConnection, Options};
 
 /// The head start of the first node. In a healthy cluster it answers in time, and no other node is contacted.
 const HEAD_START: Duration = Duration::from_millis(200);
@@ -35,14 +35,16 @@ pub(crate) fn route(command: &Command, options: &Options) -> Option<Options> {
         return None;
     }
     // The command itself reports an unusable identity or endpoint.
-    let members = Conversation::open(&Options { knows_nodes: true, ..options.clone() }).ok()?;
+    let members =
+        ClusterConnection::open(&Options { knows_nodes: true, ..options.clone() }).ok()?;
     let within = ANSWER_WITHIN.min(options.timeout);
-    let found = members.ask(|client| async move { Ok::<_, Failure>(find(&client, within).await) });
+    let found = members
+        .ask(|client| async move { Ok::<_, Failure>(find_serving_island(&client, within).await) });
     Some(Options { island: Some(found.ok()??), ..options.clone() })
 }
 
 /// Finds a serving island. None: a node has a quorum, or no node that answers runs an island.
-async fn find(client: &Client, within: Duration) -> Option<OnIsland> {
+async fn find_serving_island(client: &Client, within: Duration) -> Option<IslandConnection> {
     let ask = client.nodes().enumerate().map(|(position, (endpoint, channel))| async move {
         if position > 0 {
             sleep(HEAD_START).await;
@@ -60,7 +62,10 @@ async fn find(client: &Client, within: Duration) -> Option<OnIsland> {
         }
         let serving = answer.island.filter(|status| status.state() == State::Serves);
         if let Some(island) = serving.and_then(|status| status.island) {
-            found.get_or_insert(OnIsland { endpoint: endpoint.to_owned(), epoch: island.epoch });
+            found.get_or_insert(IslandConnection {
+                endpoint: endpoint.to_owned(),
+                epoch: island.epoch,
+            });
         }
     }
     found

@@ -161,7 +161,7 @@ pub(crate) fn node_role(role: NodeRole) -> &'static str {
 
 /// Returns a short form of [`rule`], as in `4 without english`. `about` may also be the site whose
 /// agents are excluded.
-pub(crate) fn rule_in_short(rule: &str, about: &str) -> String {
+pub(crate) fn short_rule(rule: &str, about: &str) -> String {
     match rule {
         "offline" => tr!("offline").into(),
         "unreachable" if !about.is_empty() => tr!("unreachable in {site}", site = about),

@@ -61,20 +61,21 @@ pub use client_failure::{expired_identity, no_identity};
 use dispatch::dispatch;
 pub use failure::{Answer, ErrorCode, Failure};
 pub use options::{Options, Output, ReadArgs};
-pub use output::{Printed, print, write, write_tables_for_programs};
+pub use output::{Printable, print, set_machine_readable, write};
 use terminal::StandardTerminal;
 pub use terminal::is_dumb;
-pub use usage::not_meant;
+pub use usage::usage_error;
 use watch::Screen;
 
 /// Runs a command interactively, writing output to `out` and errors to `err`.
 pub fn run(cli: Cli, out: &mut impl Write, err: &mut impl Write) -> ExitCode {
-    if cli.has_no_such_output() {
-        return wrong_use(ErrorKind::InvalidValue, no_markdown(), out, err);
+    if cli.is_output_unsupported() {
+        return report_usage_error(ErrorKind::InvalidValue, no_markdown_message(), out, err);
     }
     if cli.options.watch.is_some() && !cli.command.reads() {
-        let words = if cli.command.changes() { watched_change() } else { watched_nothing() };
-        return wrong_use(ErrorKind::ArgumentConflict, words, out, err);
+        let words =
+            if cli.command.changes() { watch_mutation_message() } else { watch_offline_message() };
+        return report_usage_error(ErrorKind::ArgumentConflict, words, out, err);
     }
     let done = match cli.options.watch {
         Some(pause) => {
@@ -88,28 +89,28 @@ pub fn run(cli: Cli, out: &mut impl Write, err: &mut impl Write) -> ExitCode {
 }
 
 /// Returns the error message for a command that has no Markdown output.
-pub fn no_markdown() -> &'static str {
+pub fn no_markdown_message() -> &'static str {
     tr!("only `drill show` and `drill run` answer in Markdown: write -o table or -o json\n")
 }
 
 /// Returns the error message for `--watch` with a mutating command.
-pub fn watched_change() -> &'static str {
+pub fn watch_mutation_message() -> &'static str {
     tr!("--watch repeats what changes nothing: look at the plan with --dry-run\n")
 }
 
 /// Returns the error message for `--watch` with a command that does not query a cluster.
-pub fn watched_nothing() -> &'static str {
+pub fn watch_offline_message() -> &'static str {
     tr!("--watch repeats what a cluster is asked, and this asks none\n")
 }
 
 /// Reports a usage error in a command line that parsed successfully.
-pub fn wrong_use(
+pub fn report_usage_error(
     kind: ErrorKind,
     words: &str,
     out: &mut impl Write,
     err: &mut impl Write,
 ) -> ExitCode {
-    print_usage(&not_meant(Cli::command(), kind, words), out, err)
+    print_usage(&usage_error(Cli::command(), kind, words), out, err)
 }
 
 /// Prints a command's result and returns the exit code.

@@ -11,10 +11,10 @@ use deunicode::deunicode;
 
 /// Asterisk channel technologies whose channels are named after the person reached rather than a
 /// trunk.
-const OF_PEOPLE: [&str; 6] = ["PJSIP", "Local", "SIP", "IAX2", "SCCP", "Agent"];
+const PERSON_TECHNOLOGIES: [&str; 6] = ["PJSIP", "Local", "SIP", "IAX2", "SCCP", "Agent"];
 
 /// Technologies that can also dial through a gateway, as in `SIP/gateway/301`.
-const WITH_GATEWAYS: [&str; 2] = ["SIP", "IAX2"];
+const GATEWAY_TECHNOLOGIES: [&str; 2] = ["SIP", "IAX2"];
 
 /// Returns a unique id for each of the distinct `names`, in order. The ids depend only on the set
 /// of names.
@@ -64,11 +64,11 @@ fn with_number(slug: &str, number: u64) -> String {
 pub fn number(channel: &str) -> &str {
     let Some((technology, rest)) = channel.split_once('/') else { return channel };
     let is_this = |name: &&str| name.eq_ignore_ascii_case(technology);
-    if !OF_PEOPLE.iter().any(is_this) {
+    if !PERSON_TECHNOLOGIES.iter().any(is_this) {
         return channel;
     }
     let called = match rest.split_once('/') {
-        Some((_, behind)) if WITH_GATEWAYS.iter().any(is_this) => behind,
+        Some((_, behind)) if GATEWAY_TECHNOLOGIES.iter().any(is_this) => behind,
         _ => rest,
     };
     called.split(['@', '/']).next().filter(|number| !number.is_empty()).unwrap_or(channel)

@@ -76,12 +76,12 @@ pub struct Options {
     pub knows_nodes: bool,
     /// The island to address instead of the cluster; set by the console, or found before the command runs.
     #[arg(skip)]
-    pub island: Option<OnIsland>,
+    pub island: Option<IslandConnection>,
 }
 
 /// Connection details of a partitioned site in island mode.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct OnIsland {
+pub struct IslandConnection {
     /// The address of the island's node.
     pub endpoint: String,
     /// The island's random epoch.

@@ -33,15 +33,15 @@ impl Stop {
 
     /// Waits for the first signal.
     pub async fn asked(&self) {
-        self.times(1).await;
+        self.wait_for_signals(1).await;
     }
 
     /// Waits for the second signal.
     pub async fn told(&self) {
-        self.times(2).await;
+        self.wait_for_signals(2).await;
     }
 
-    async fn times(&self, wanted: u32) {
+    async fn wait_for_signals(&self, wanted: u32) {
         let mut count = self.0.clone();
         if count.wait_for(|count| *count >= wanted).await.is_err() {
             // The listener has ended, so no signal can arrive.

@@ -7,13 +7,13 @@ use std::io::{self, BufRead, IsTerminal, Read, Write};
 use acd::text::Label;
 use language::tr;
 
-use self::hidden::{Hidden, read_hidden};
+use self::hidden::{EchoGuard, read_hidden};
 
 /// Maximum answer length in bytes, ample for a reason.
 const ANSWER_BYTES_MAX: u64 = 1_024;
 
 /// Minimum number of steps for showing progress. Fewer finish almost instantly.
-const PROGRESS_MIN: usize = 100;
+const PROGRESS_STEPS_MIN: usize = 100;
 
 /// Returns whether the terminal lacks escape code support, like an editor window or a log.
 pub fn is_dumb() -> bool {
@@ -89,7 +89,7 @@ impl Terminal for StandardTerminal {
 
     fn ask_secret(&mut self, question: &str) -> io::Result<String> {
         let answer = {
-            let _hidden = Hidden::take()?;
+            let _hidden = EchoGuard::take()?;
             let mut err = io::stderr().lock();
             write!(err, "{question} ")?;
             err.flush()?;
@@ -107,7 +107,7 @@ impl Terminal for StandardTerminal {
 
     fn progress(&mut self, done: usize, all: usize) {
         let mut err = io::stderr().lock();
-        if all >= PROGRESS_MIN && err.is_terminal() && !is_dumb() {
+        if all >= PROGRESS_STEPS_MIN && err.is_terminal() && !is_dumb() {
             let end = if done == all { "\n" } else { "" };
             // Fails only if stderr is closed.
             let _ = write!(err, "\r{}{end}", tr!("{done} of {all}", done, all))

@@ -7,10 +7,10 @@ use clap::error::{ContextKind, ContextValue, ErrorKind};
 use language::{Language, received, tr};
 
 /// The heading of clap's usage text.
-const TITLE: &str = "Usage:";
+const USAGE_HEADING: &str = "Usage:";
 
 /// Creates the error for a command line that parses but is invalid.
-pub fn not_meant(mut command: clap::Command, kind: ErrorKind, words: &str) -> clap::Error {
+pub fn usage_error(mut command: clap::Command, kind: ErrorKind, words: &str) -> clap::Error {
     let mut error = command.error(kind, words);
     // clap embeds these in its rendered text, where they cannot be retrieved, so store them as
     // context too.
@@ -25,7 +25,11 @@ pub(crate) fn text(error: &clap::Error) -> String {
     let mut text = tr!("error: {what}", what = said);
     if let Some(ContextValue::StyledStr(usage)) = error.get(ContextKind::Usage) {
         let usage = usage.to_string();
-        text += &format!("\n\n{}{}", tr!("Usage:"), usage.strip_prefix(TITLE).unwrap_or(&usage));
+        text += &format!(
+            "\n\n{}{}",
+            tr!("Usage:"),
+            usage.strip_prefix(USAGE_HEADING).unwrap_or(&usage)
+        );
     }
     text + "\n\n" + tr!("For more information, try '--help'.") + "\n"
 }
@@ -164,7 +168,7 @@ mod tests {
         }
         let words = "only some answer in Markdown\n";
         let parsers = Cli::command().error(ErrorKind::InvalidValue, words).to_string();
-        let error = not_meant(Cli::command(), ErrorKind::InvalidValue, words);
+        let error = usage_error(Cli::command(), ErrorKind::InvalidValue, words);
         assert_eq!(text(&error), parsers);
     }
 
@@ -172,7 +176,7 @@ mod tests {
     fn usage_error_is_localised_with_usage_and_tips() {
         let line = "quorumcall site show lviv --linear";
         let english = printed(Language::English, line);
-        let (_, usage) = english.split_once(TITLE).expect("a usage");
+        let (_, usage) = english.split_once(USAGE_HEADING).expect("a usage");
         let (usage, _) = usage.split_once("\n\n").expect("a line");
         assert_eq!(
             printed(Language::Ukrainian, line),

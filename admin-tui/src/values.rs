@@ -69,7 +69,7 @@ pub(crate) fn parse_ttl(text: &str) -> Result<Millis, String> {
 }
 
 /// Parses an enum value from its printed label.
-fn parse_word<T: Copy + TryFrom<i32>>(
+fn parse_enum<T: Copy + TryFrom<i32>>(
     text: &str,
     word: impl Fn(T) -> &'static str,
 ) -> Result<T, String> {
@@ -84,16 +84,16 @@ fn parse_word<T: Copy + TryFrom<i32>>(
 }
 
 pub(crate) fn parse_channel(text: &str) -> Result<stored::Channel, String> {
-    parse_word(text, labels::channel)
+    parse_enum(text, labels::channel)
 }
 
 pub(crate) fn parse_outcome(text: &str) -> Result<stored::Outcome, String> {
-    parse_word(text, |outcome| labels::outcome(outcome).0)
+    parse_enum(text, |outcome| labels::outcome(outcome).0)
 }
 
 /// Parses a report category, such as `in-target`.
 pub(crate) fn parse_counted_as(text: &str) -> Result<CountedAs, String> {
-    parse_word(text, client::labels::counted_as)
+    parse_enum(text, client::labels::counted_as)
 }
 
 /// Parses a customer's phone number or id.

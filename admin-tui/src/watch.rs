@@ -25,7 +25,7 @@ use crate::stop::Stop;
 use crate::terminal::StandardTerminal;
 
 /// Assumed height of a terminal that does not report its size.
-const ROWS: u16 = 24;
+const DEFAULT_ROWS: u16 = 24;
 
 /// How results are displayed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -58,7 +58,7 @@ pub(crate) fn watch(
     };
     let runtime =
         Builder::new_multi_thread().worker_threads(1).enable_all().build().map_err(system)?;
-    let mut view = View::new(screen, cli.options.output);
+    let mut view = WatchView::new(screen, cli.options.output);
     let cli = std::sync::Arc::new(cli);
     let watched = runtime.block_on(async {
         let stop = Stop::listen().map_err(system)?;
@@ -111,11 +111,15 @@ fn now_ms() -> u64 {
 }
 
 fn rows() -> u16 {
-    tcgetwinsize(io::stdout()).map(|size| size.ws_row).ok().filter(|rows| *rows > 0).unwrap_or(ROWS)
+    tcgetwinsize(io::stdout())
+        .map(|size| size.ws_row)
+        .ok()
+        .filter(|rows| *rows > 0)
+        .unwrap_or(DEFAULT_ROWS)
 }
 
 /// The latest result and any error since.
-struct View {
+struct WatchView {
     screen: Screen,
     output: Output,
     /// The latest result.
@@ -126,7 +130,7 @@ struct View {
     drawn: bool,
 }
 
-impl View {
+impl WatchView {
     fn new(screen: Screen, output: Output) -> Self {
         // JSON results are never overwritten, since every one matters.
         let screen = if output == Output::Json { Screen::Appended } else { screen };
@@ -238,7 +242,7 @@ mod tests {
     }
 
     /// Returns what the view writes to stdout and stderr.
-    fn shown(view: &mut View, rows: u16) -> (String, String) {
+    fn shown(view: &mut WatchView, rows: u16) -> (String, String) {
         let (mut out, mut err) = (Vec::new(), Vec::new());
         view.show(rows, &mut out, &mut err).expect("memory");
         let text = |bytes| String::from_utf8(bytes).expect("UTF-8");
@@ -247,7 +251,7 @@ mod tests {
 
     #[test]
     fn redraw_overwrites_without_clearing_first() {
-        let mut view = View::new(Screen::Redrawn, Output::Table);
+        let mut view = WatchView::new(Screen::Redrawn, Output::Table);
         view.take(answer("a\nb\n"), 0);
         shown(&mut view, 10);
         view.take(answer("c\n"), 0);
@@ -257,7 +261,7 @@ mod tests {
 
     #[test]
     fn hidden_lines_are_counted() {
-        let mut view = View::new(Screen::Redrawn, Output::Table);
+        let mut view = WatchView::new(Screen::Redrawn, Output::Table);
         view.take(answer(&"x\n".repeat(30)), 0);
         shown(&mut view, 10);
         let (out, _) = shown(&mut view, 10);
@@ -268,7 +272,7 @@ mod tests {
 
     #[test]
     fn last_result_stays_after_failure() {
-        let mut view = View::new(Screen::Redrawn, Output::Table);
+        let mut view = WatchView::new(Screen::Redrawn, Output::Table);
         view.take(answer("queues\n"), 0);
         view.take(trouble(), 1_801_476_000_000);
         let (out, _) = shown(&mut view, 24);
@@ -280,7 +284,7 @@ mod tests {
 
     #[test]
     fn piped_results_are_appended_with_one_json_per_line() {
-        let mut view = View::new(Screen::Appended, Output::Table);
+        let mut view = WatchView::new(Screen::Appended, Output::Table);
         view.take(answer("a\n"), 0);
         assert_eq!(shown(&mut view, 0).0, "a\n");
         assert_eq!(shown(&mut view, 0).0, "\na\n");
@@ -288,7 +292,7 @@ mod tests {
         let (out, err) = shown(&mut view, 0);
         assert!(out.is_empty() && err.starts_with("1970-01-01 00:00:00Z: error"), "{out}{err}");
 
-        let mut view = View::new(Screen::Redrawn, Output::Json);
+        let mut view = WatchView::new(Screen::Redrawn, Output::Json);
         let document =
             serde_json::json!({ "name": " two  words\n next", "list": [1, { "a": null }] });
         let pretty = serde_json::to_string_pretty(&document).expect("JSON");

@@ -11,8 +11,8 @@ use acd::ids::{PrincipalId, SiteId};
 use acd::text::Label;
 use node::config::{LogSettings, NodeConfig, Profile};
 use node::drill::Fence;
-use node::founding::{Founded, Founding, Plan, PlannedNode};
-use node::identity::{Credentials, Identity, Keeper as _, NewKey, Validity, sha256};
+use node::founding::{BootstrapConfig, NewCluster, Plan, PlannedNode};
+use node::identity::{Credentials, Identity, NewKey, SecretStore as _, Validity, sha256};
 use node::peers::{Directory, Patience, Peers};
 use node::raft::Member;
 use node::replica::Observer;
@@ -20,7 +20,7 @@ use node::rpc::Timer;
 use node::stopwatch::stopwatch;
 use node::storage::records::{MemoryIndex, RecordStore};
 use node::storage::{DiskIdentity, StorageError};
-use node::{Deps, IslandFolders, Node};
+use node::{Deps, IslandDirs, Node};
 use openraft::ServerState;
 use openraft_rt::watch::WatchReceiver;
 use rand::SeedableRng;
@@ -57,7 +57,7 @@ pub(crate) struct Setup {
     pub(crate) config: NodeConfig,
     pub(crate) credentials: Credentials,
     /// Bootstrap data, if the node is one of the initial members.
-    pub(crate) founding: Option<Founding>,
+    pub(crate) founding: Option<BootstrapConfig>,
     /// Members from the node's configuration, used until its log has a membership.
     pub(crate) told: BTreeMap<u64, Member>,
 }
@@ -66,7 +66,7 @@ pub(crate) struct Setup {
 pub struct Cluster {
     world: World,
     network: Network,
-    founded: Mutex<Founded>,
+    founded: Mutex<NewCluster>,
     /// Machines by node ID, including spares for nodes that join later.
     machines: BTreeMap<u64, Machine>,
     setups: Mutex<BTreeMap<u64, Setup>>,
@@ -120,7 +120,7 @@ impl Cluster {
         };
         let mut rng = SmallRng::seed_from_u64(world.seed());
         let founded =
-            Founded::from_plan(&plan, validity(), &mut rng).expect("a cluster can be founded");
+            NewCluster::from_plan(&plan, validity(), &mut rng).expect("a cluster can be founded");
         let mut machines = BTreeMap::new();
         let mut setups = BTreeMap::new();
         for (config, identity) in &founded.nodes {
@@ -401,7 +401,7 @@ impl Cluster {
         let host = Host::Node(number);
         let machine = &self.machines[&number];
         let Machine { disk, log, keeper, islands } = machine;
-        let islands = islands.clone().map(|islands| islands as Arc<dyn IslandFolders<SimLog>>);
+        let islands = islands.clone().map(|islands| islands as Arc<dyn IslandDirs<SimLog>>);
         let records = self.records(number).expect("after no fault may records be damaged");
         let setup = lock(&self.setups)[&number].clone();
         let members = self.known_members(machine, &setup);
@@ -453,7 +453,7 @@ impl Subject for Cluster {
             let host = Host::Node(leader.number());
             let ask = self.world.spawn_on(host, async move {
                 // The transfer may fail, which the cluster must tolerate.
-                let _ = leader.hand_over_to(to).await;
+                let _ = leader.transfer_leadership_to(to).await;
             });
             drop(ask);
         }

@@ -129,7 +129,7 @@ fn range(text: &str) -> Result<Range<u64>, String> {
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
-    if node::program::is_called_alone() {
+    if node::program::is_standalone() {
         return node::program::main(std::env::args_os());
     }
     let arguments = Arguments::parse();

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 #[cfg(any(debug_assertions, feature = "mutations"))]
-use node::replica::WrongVoters;
+use node::replica::VoterMutation;
 
 use crate::checks::{Bounds, Invariant, Verdict, judge_so_far};
 use crate::history::History;
@@ -154,10 +154,10 @@ impl Mutation {
     /// Returns the part of the bug that applies to the leader's voter selection. It shows only with
     /// membership changes.
     #[cfg(any(debug_assertions, feature = "mutations"))]
-    pub fn of_voters(self) -> Option<WrongVoters> {
+    pub fn of_voters(self) -> Option<VoterMutation> {
         match self {
-            Self::VoteTooEarly => Some(WrongVoters::Early),
-            Self::FewerVoters => Some(WrongVoters::Fewer),
+            Self::VoteTooEarly => Some(VoterMutation::PromoteEarly),
+            Self::FewerVoters => Some(VoterMutation::DemoteUnresponsive),
             _ => None,
         }
     }

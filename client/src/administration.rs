@@ -18,7 +18,7 @@ use super::bearer::on_behalf_of;
 use super::clock::REQUEST_TOO_OLD;
 use super::{Bearer, Client, ClientError, Committed, Outcome, outcome, reads};
 
-const NO_ACT: &str = "this is no act of administration";
+const NOT_ADMIN_COMMAND: &str = "this is no act of administration";
 
 impl Client {
     /// Like [`transfer_leader_as`](Self::transfer_leader_as), with a new request id.
@@ -63,7 +63,7 @@ impl Client {
                 }
             })
             .await;
-        let committed = self.looked_up(id, sent).await?;
+        let committed = self.look_up_outcome(id, sent).await?;
         Ok((committed, leader.into_inner().unwrap_or_else(PoisonError::into_inner)))
     }
 
@@ -108,7 +108,7 @@ impl Client {
             let ask = ask.clone();
             async move { AdministrationClient::new(channel).play_recording(ask).await }
         });
-        self.looked_up(id, sent.await).await
+        self.look_up_outcome(id, sent.await).await
     }
 
     /// Erases a customer's data.
@@ -130,7 +130,7 @@ impl Client {
             let ask = ask.clone();
             async move { AdministrationClient::new(channel).erase_customer(ask).await }
         });
-        self.looked_up(id, sent.await).await
+        self.look_up_outcome(id, sent.await).await
     }
 
     /// Like [`administer_as`](Self::administer_as), with a new request id.
@@ -177,11 +177,11 @@ impl Client {
     ) -> Result<Committed, ClientError> {
         let id = request.id.clone();
         let sent = self.send(request, command, reason).await;
-        self.looked_up(id, sent).await
+        self.look_up_outcome(id, sent).await
     }
 
     /// Looks up a request's outcome once, if it was still unknown at the deadline.
-    async fn looked_up(
+    async fn look_up_outcome(
         &self,
         id: Bytes,
         sent: Result<Committed, ClientError>,
@@ -269,7 +269,7 @@ pub async fn administer_at(
                     let ask = api::$ask { request, reason, command: Some(command) };
                     node.$method(on_behalf_of(owner, ask)).await
                 })+
-                Group::Cluster(_) | Group::Work(_) => Err(Status::invalid_argument(NO_ACT)),
+                Group::Cluster(_) | Group::Work(_) => Err(Status::invalid_argument(NOT_ADMIN_COMMAND)),
             }
         };
     }
@@ -293,5 +293,5 @@ fn known(told: api::GetOutcomeResponse) -> Option<Result<Committed, ClientError>
 }
 
 fn no_administration() -> ClientError {
-    ClientError::Failed { code: Code::InvalidArgument, message: NO_ACT.to_owned() }
+    ClientError::Failed { code: Code::InvalidArgument, message: NOT_ADMIN_COMMAND.to_owned() }
 }

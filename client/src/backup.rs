@@ -11,12 +11,12 @@ use tonic::{Code, Streaming};
 use super::{Client, ClientError, failed, is_elsewhere, is_too_early, words};
 
 /// Timeout for the first chunk, which is long because the node first writes out its state.
-const FIRST_PIECE_WITHIN: Duration = Duration::from_secs(150);
+const FIRST_CHUNK_TIMEOUT: Duration = Duration::from_secs(150);
 /// Timeout for each subsequent chunk.
-const PIECE_WITHIN: Duration = Duration::from_secs(60);
+const CHUNK_TIMEOUT: Duration = Duration::from_secs(60);
 /// Number of passes over all nodes before giving up. A lagging node may catch up between passes.
-const ROUNDS: usize = 3;
-const PAUSE: Duration = Duration::from_secs(2);
+const ROUNDS_MAX: usize = 3;
+const ROUND_DELAY: Duration = Duration::from_secs(2);
 /// Identifies the error of a node without the CA key. Nodes of earlier releases signal this only in
 /// the message.
 const NO_CA_KEY: &str = "does not keep the authority's key";
@@ -64,9 +64,9 @@ impl Client {
         lacks_key: &mut bool,
     ) -> Result<Backup, ClientError> {
         let (mut last, mut are_all_too_early) = (String::new(), false);
-        for round in 0..ROUNDS {
+        for round in 0..ROUNDS_MAX {
             if round > 0 {
-                sleep(PAUSE).await;
+                sleep(ROUND_DELAY).await;
             }
             last.clear();
             are_all_too_early = true;
@@ -78,7 +78,7 @@ impl Client {
                     reason: reason.map(str::to_owned),
                 };
                 let mut client = BackupsClient::new(channel.clone());
-                let begun = timeout(FIRST_PIECE_WITHIN, async {
+                let begun = timeout(FIRST_CHUNK_TIMEOUT, async {
                     let mut stream = client.save(ask).await?.into_inner();
                     let first = stream.message().await?;
                     Ok((stream, first))
@@ -109,7 +109,7 @@ impl Client {
         let last = last.trim_end_matches("; ").to_owned();
         Err(match are_all_too_early {
             true => ClientError::NotYet { last },
-            false => ClientError::Unavailable { within: FIRST_PIECE_WITHIN, last },
+            false => ClientError::Unavailable { within: FIRST_CHUNK_TIMEOUT, last },
         })
     }
 }
@@ -126,7 +126,7 @@ impl Backup {
             return Ok(Some(first));
         }
         let broken = |message: String| ClientError::Failed { code: Code::Unavailable, message };
-        match timeout(PIECE_WITHIN, self.stream.message()).await {
+        match timeout(CHUNK_TIMEOUT, self.stream.message()).await {
             Ok(Ok(piece)) => Ok(piece.map(|piece| piece.bytes)),
             Ok(Err(status)) => Err(failed(&status)),
             Err(_) => Err(broken(format!("{} stopped sending", self.endpoint))),

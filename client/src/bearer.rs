@@ -7,7 +7,7 @@ use acd::ssh_key::PublicKey;
 use tonic::Request;
 
 use super::ProgramKey;
-use super::program_key::{carried, derived, is_secret, sha256};
+use super::program_key::{carried, derive_hex, is_secret, sha256};
 
 /// The prefix of session secrets.
 const PREFIX: &str = "qs_";
@@ -77,7 +77,7 @@ impl Bearer {
 
     /// Deterministically derives 32 hex digits from the secret and `text`.
     pub fn derive(&self, text: &str) -> String {
-        derived(self.secret(), text)
+        derive_hex(self.secret(), text)
     }
 
     /// Attaches the address from which the owner called the gateway. Has no effect on a session,

@@ -15,15 +15,15 @@ use tokio::time::Instant;
 use tonic::transport::Channel;
 use tonic::{Response, Status};
 
-use super::rounds::Reading;
+use super::rounds::ReadRetry;
 use super::{Client, ClientError, Fresh, is_current, new_request, reads};
 
 /// Timeout for one node to report the time before the next node is queried.
-const TOLD_WITHIN: Duration = Duration::from_secs(1);
+const CLOCK_QUERY_TIMEOUT: Duration = Duration::from_secs(1);
 /// Overall time after which no more nodes are queried. Allows for a few unreachable nodes.
-const ASKED_WITHIN: Duration = Duration::from_secs(3);
+const CLOCK_SYNC_TIMEOUT: Duration = Duration::from_secs(3);
 /// The smallest clock offset that could explain a rejection.
-const OFF_MS_MIN: u64 = 60_000;
+const CLOCK_OFFSET_MS_MIN: u64 = 60_000;
 /// Codes of the rejections caused by a request's timestamp.
 pub(super) const REQUEST_TOO_OLD: &str = "request-too-old";
 const REQUEST_FROM_FUTURE: &str = "request-from-future";
@@ -46,7 +46,7 @@ impl ClusterClock {
         *self.0.lock().unwrap_or_else(PoisonError::into_inner) = None;
     }
 
-    fn ahead_ms(&self) -> Option<i64> {
+    fn offset_ms(&self) -> Option<i64> {
         *self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -62,8 +62,8 @@ impl Client {
     /// Creates an administrative request with a random id, timestamped with the cluster's clock if
     /// a node reports it.
     pub async fn new_request(&self) -> stored::Request {
-        self.compare_clocks().await;
-        self.request_now()
+        self.sync_clock().await;
+        self.timestamped_request()
     }
 
     /// Creates a request for a certificate, whose validity starts at the request's timestamp.
@@ -71,19 +71,19 @@ impl Client {
     /// Uses the cluster's clock, or the local clock if clients control the cluster's time, as in a
     /// replay.
     pub async fn new_dated_request(&self) -> stored::Request {
-        let told = self.ask_clocks(|node| async move {
+        let told = self.query_log_time(|node| async move {
             let ask = api::GetClusterRequest { linearizable: false };
             reads(node).get_cluster(ask).await
         });
         let cluster = told.await.and_then(|told| told.cluster);
         match cluster.is_some_and(|cluster| cluster.replay) {
             true => new_request(),
-            false => self.request_now(),
+            false => self.timestamped_request(),
         }
     }
 
-    fn request_now(&self) -> stored::Request {
-        let (request, ahead) = (new_request(), self.clock.ahead_ms().unwrap_or_default());
+    fn timestamped_request(&self) -> stored::Request {
+        let (request, ahead) = (new_request(), self.clock.offset_ms().unwrap_or_default());
         let issued_at_ms = request.issued_at_ms.saturating_add_signed(ahead);
         let id = match &self.act {
             Some(act) => [&act[..], &request.id[act.len()..]].concat().into(),
@@ -94,34 +94,34 @@ impl Client {
 
     /// Queries the nodes for log time unless the offset is already known. If no node reports it,
     /// the local clock is used.
-    async fn compare_clocks(&self) {
-        if self.clock.ahead_ms().is_some() {
+    async fn sync_clock(&self) {
+        if self.clock.offset_ms().is_some() {
             return;
         }
         // The cheapest read whose response carries freshness.
-        let told = self.ask_clocks(|node| async move {
+        let told = self.query_log_time(|node| async move {
             reads(node).list_drills(api::ListDrillsRequest::default()).await
         });
         drop(told.await);
     }
 
     /// Queries each node once for log time. Returns the first response that carries it, if any.
-    async fn ask_clocks<T, F>(&self, ask: impl Fn(Channel) -> F) -> Option<T>
+    async fn query_log_time<T, F>(&self, ask: impl Fn(Channel) -> F) -> Option<T>
     where
         T: Fresh,
         F: Future<Output = Result<Response<T>, Status>>,
     {
         let begun = Instant::now();
-        let mut reading = Reading::new(self);
-        while begun.elapsed() < ASKED_WITHIN
+        let mut reading = ReadRetry::new(self);
+        while begun.elapsed() < CLOCK_SYNC_TIMEOUT
             && let Ok(Some((node, until))) = reading.next_node()
         {
-            let until = until.min(Instant::now() + TOLD_WITHIN);
+            let until = until.min(Instant::now() + CLOCK_QUERY_TIMEOUT);
             match reading.answer(until, ask(node)).await {
                 Some(Ok(told)) => {
                     let told = told.into_inner();
                     self.clock.note(&told);
-                    if self.clock.ahead_ms().is_some() {
+                    if self.clock.offset_ms().is_some() {
                         return Some(told);
                     }
                 }
@@ -134,15 +134,15 @@ impl Client {
     }
 
     /// Adds the local clock offset to the message of a rejection caused by a request's timestamp.
-    pub(super) async fn with_clocks(&self, error: ClientError) -> ClientError {
+    pub(super) async fn add_clock_offset(&self, error: ClientError) -> ClientError {
         let ClientError::Refused { code, message } = error else { return error };
         if ![REQUEST_TOO_OLD, REQUEST_FROM_FUTURE].contains(&&*code) {
             return ClientError::Refused { code, message };
         }
-        self.compare_clocks().await;
-        let said = match self.clock.ahead_ms() {
+        self.sync_clock().await;
+        let said = match self.clock.offset_ms() {
             // The clocks agree, so the request really is that old.
-            Some(ahead) if ahead.unsigned_abs() < OFF_MS_MIN => {
+            Some(ahead) if ahead.unsigned_abs() < CLOCK_OFFSET_MS_MIN => {
                 return ClientError::Refused { code, message };
             }
             Some(ahead) => {

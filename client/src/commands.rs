@@ -15,7 +15,7 @@ use super::{Client, ClientError, Committed, failed, is_elsewhere, words};
 /// Maximum number of commands in flight on one stream. At this limit the node applies backpressure.
 pub const IN_FLIGHT_MAX: usize = 4_096;
 /// Maximum number of commands per message.
-const PER_MESSAGE_MAX: usize = 1_024;
+const COMMANDS_PER_MESSAGE_MAX: usize = 1_024;
 /// Maximum number of messages queued for the connection.
 const MESSAGES_WAITING_MAX: usize = 16;
 
@@ -90,12 +90,12 @@ impl CommandSink {
             leads: false,
         });
         loop {
-            let commands: Vec<_> = commands.by_ref().take(PER_MESSAGE_MAX).collect();
+            let commands: Vec<_> = commands.by_ref().take(COMMANDS_PER_MESSAGE_MAX).collect();
             if commands.is_empty() {
                 return Ok(());
             }
             let sent = self.requests.send(api::SubmitRequest { commands }).await;
-            sent.map_err(|_| over("the stream of commands is over".to_owned()))?;
+            sent.map_err(|_| stream_ended_error("the stream of commands is over".to_owned()))?;
         }
     }
 }
@@ -112,8 +112,10 @@ impl Outcomes {
                 let outcomes = response.outcomes.into_iter();
                 Ok(outcomes.map(|o| (o.tag, o.answer.unwrap_or_default())).collect())
             }
-            Ok(None) => Err(over("the node has ended the stream of commands".to_owned())),
-            Err(status) if is_elsewhere(&status) => Err(over(words(&status))),
+            Ok(None) => {
+                Err(stream_ended_error("the node has ended the stream of commands".to_owned()))
+            }
+            Err(status) if is_elsewhere(&status) => Err(stream_ended_error(words(&status))),
             Err(status) => Err(failed(&status)),
         }
     }
@@ -138,6 +140,6 @@ async fn submit(channel: Channel, submission: Bytes) -> Result<Response<api::Ans
     answer.map(Response::new).ok_or_else(|| Status::unavailable("no outcome"))
 }
 
-fn over(last: String) -> ClientError {
+fn stream_ended_error(last: String) -> ClientError {
     ClientError::Unknown { last }
 }

@@ -23,7 +23,7 @@ use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, sleep_until, timeout};
 use tonic::{Status, Streaming};
 
-use super::endpoint::{self, Endpoint, PlacementFeed, STALLED, Tried};
+use super::endpoint::{self, Endpoint, EndpointState, PlacementFeed, STALLED_REASON};
 use super::islands::{NodeAdvice, Placement};
 use super::outbox::{Outbox, StreamId, has_room};
 use super::{ClientError, Committed, SessionSecret, answer_bytes_max, words};
@@ -36,7 +36,7 @@ const PENDING_MAX: usize = 1_024;
 const OPEN_TIMEOUT: Duration = Duration::from_secs(40);
 /// Minimum age of a session before it follows placement advice. Until then, the advice may predate
 /// the failure that caused the session to be opened.
-const MOVE_AFTER: Duration = Duration::from_secs(3);
+const SESSION_MOVE_DELAY: Duration = Duration::from_secs(3);
 
 /// An event from a `Desktop`.
 #[derive(Debug)]
@@ -105,7 +105,7 @@ struct Session {
     events: Streaming<api::DesktopEvent>,
 }
 
-struct Begun {
+struct OpenedSession {
     requests: mpsc::Sender<api::DesktopRequest>,
     events: Streaming<api::DesktopEvent>,
     index: u64,
@@ -113,13 +113,13 @@ struct Begun {
 }
 
 /// A session that is being opened.
-struct Opening {
+struct OpeningSession {
     endpoint: usize,
     since: Instant,
     /// Whether this is a move prompted by placement advice, in which case a failure leaves the
     /// current session in place.
     is_advised: bool,
-    begun: BoxFuture<'static, Result<Begun, String>>,
+    begun: BoxFuture<'static, Result<OpenedSession, String>>,
 }
 
 /// An agent desktop client.
@@ -127,11 +127,11 @@ pub struct Desktop {
     agent: String,
     /// The agent's sign-in secret, if the endpoints are a gateway's connections.
     secret: Option<SessionSecret>,
-    endpoints: Vec<Tried>,
+    endpoints: Vec<EndpointState>,
     placement: PlacementFeed,
     session: Option<Session>,
     sessions_had: u64,
-    opening: Option<Opening>,
+    opening: Option<OpeningSession>,
     is_over: bool,
     outbox: Outbox<Request>,
     news: VecDeque<DesktopNews>,
@@ -146,7 +146,7 @@ impl Desktop {
         Self {
             agent: agent.to_owned(),
             secret: None,
-            endpoints: endpoints.into_iter().map(Tried::new).collect(),
+            endpoints: endpoints.into_iter().map(EndpointState::new).collect(),
             placement: PlacementFeed::default(),
             session: None,
             sessions_had: 0,
@@ -211,7 +211,7 @@ impl Desktop {
         if let Some(session) = self.session.take() {
             self.outbox.lost(session.id, "the desktop went over to other nodes");
         }
-        self.endpoints = endpoints.into_iter().map(Tried::new).collect();
+        self.endpoints = endpoints.into_iter().map(EndpointState::new).collect();
         self.placement.invalidate();
     }
 
@@ -235,10 +235,10 @@ impl Desktop {
                 return DesktopNews::Answered { tag, request, result };
             }
             if self.silent_at().is_some_and(|at| at <= now) {
-                self.lose("the node does not answer".to_owned());
+                self.drop_broken_session("the node does not answer".to_owned());
                 continue;
             }
-            let may_open = self.open_session(now).or_else(|| self.move_by_advice(now));
+            let may_open = self.open_session(now).or_else(|| self.follow_placement_advice(now));
             self.send(now);
             let silent_at = self.silent_at();
             let wake = self.outbox.next_due().into_iter().chain(may_open).chain(silent_at).min();
@@ -247,7 +247,7 @@ impl Desktop {
             let requests = session.as_ref().map(|session| session.requests.clone());
             tokio::select! {
                 message = next_message(session) => self.handle_message(message),
-                begun = next_begun(opening) => self.begun(begun),
+                begun = next_opened_session(opening) => self.begun(begun),
                 () = self.placement.changed() => {}
                 () = has_room(requests), if is_full => {}
                 () = sleep_until(wake.unwrap_or(now)), if wake.is_some() => {}
@@ -287,13 +287,13 @@ impl Desktop {
     fn leave_stalled_nodes(&mut self) {
         self.opening.take_if(|opening| self.endpoints[opening.endpoint].is_stalled());
         if self.endpoint().is_some_and(|endpoint| self.endpoints[endpoint].is_stalled()) {
-            self.lose(STALLED.to_owned());
+            self.drop_broken_session(STALLED_REASON.to_owned());
         }
     }
 
     /// Starts moving the session to a preferred node if its current node should be vacated. Returns
     /// the retry time if it is too early to move.
-    fn move_by_advice(&mut self, now: Instant) -> Option<Instant> {
+    fn follow_placement_advice(&mut self, now: Instant) -> Option<Instant> {
         let session = self.session.as_ref()?;
         // The takeover would fence requests in flight.
         let is_idle = self.opening.is_none() && self.outbox.len() == 0;
@@ -303,7 +303,7 @@ impl Desktop {
         let endpoints = self.endpoints.iter().enumerate();
         let preferred = endpoints.filter(|(_, tried)| tried.advice == NodeAdvice::Preferred);
         let (endpoint, tried) = preferred.min_by_key(|(_, tried)| tried.not_before)?;
-        let due = tried.not_before.max(session.opened_at + MOVE_AFTER);
+        let due = tried.not_before.max(session.opened_at + SESSION_MOVE_DELAY);
         if now < due {
             return Some(due);
         }
@@ -336,23 +336,31 @@ impl Desktop {
             let first = events.message().await.map_err(|status| words(&status))?;
             let first = first.ok_or("it closed the session at once")?;
             match first.event {
-                Some(Event::Opened(all)) => Ok(Begun { requests, events, index: first.index, all }),
+                Some(Event::Opened(all)) => {
+                    Ok(OpenedSession { requests, events, index: first.index, all })
+                }
                 Some(Event::Ended(Ended { why, .. })) => {
-                    Err(format!("the session was over at once: {}", why_of(why).as_str_name()))
+                    Err(format!("the session was over at once: {}", decode_why(why).as_str_name()))
                 }
                 _ => Err("its first word was something else".to_owned()),
             }
         };
         let begun = timeout(OPEN_TIMEOUT, begun)
             .map(|begun| begun.unwrap_or_else(|_| Err("it took too long".to_owned())));
-        self.opening =
-            Some(Opening { endpoint, since: Instant::now(), is_advised, begun: begun.boxed() });
+        self.opening = Some(OpeningSession {
+            endpoint,
+            since: Instant::now(),
+            is_advised,
+            begun: begun.boxed(),
+        });
     }
 
-    fn begun(&mut self, begun: Result<Begun, String>) {
-        let Some(Opening { endpoint, since, is_advised, .. }) = self.opening.take() else { return };
+    fn begun(&mut self, begun: Result<OpenedSession, String>) {
+        let Some(OpeningSession { endpoint, since, is_advised, .. }) = self.opening.take() else {
+            return;
+        };
         match begun {
-            Ok(Begun { requests, events, index, all }) => {
+            Ok(OpenedSession { requests, events, index, all }) => {
                 endpoint::found(&mut self.endpoints);
                 self.sessions_had += 1;
                 let id = StreamId(self.sessions_had);
@@ -375,7 +383,7 @@ impl Desktop {
     }
 
     /// Drops a broken session so that a new one is opened.
-    fn lose(&mut self, why: String) {
+    fn drop_broken_session(&mut self, why: String) {
         let Some(session) = self.session.take() else { return };
         self.outbox.lost(session.id, &why);
         self.endpoints[session.endpoint].failed(Instant::now());
@@ -386,7 +394,7 @@ impl Desktop {
     fn ended(&mut self, why: Why, by: Option<String>) {
         match why {
             Why::Unspecified | Why::Lost | Why::NodeEnding => {
-                self.lose(format!("the session is over: {}", why.as_str_name()));
+                self.drop_broken_session(format!("the session is over: {}", why.as_str_name()));
             }
             // Taken over by our own session that is being opened.
             Why::TakenOver if self.opening.is_some() => {
@@ -426,8 +434,8 @@ impl Desktop {
         };
         let (index, event) = match message {
             Ok(Some(api::DesktopEvent { index, event })) => (index, event),
-            Ok(None) => return self.lose("the node closed the session".to_owned()),
-            Err(status) => return self.lose(words(&status)),
+            Ok(None) => return self.drop_broken_session("the node closed the session".to_owned()),
+            Err(status) => return self.drop_broken_session(words(&status)),
         };
         let news = match event {
             Some(Event::Answered(Answered { tag, answer })) => {
@@ -436,7 +444,7 @@ impl Desktop {
                 let Some((tag, request, result)) = self.outbox.answered(over, tag, answer, now)
                 else {
                     if let Some(why) = self.outbox.is_barren(over, now) {
-                        self.lose(why);
+                        self.drop_broken_session(why);
                     }
                     return;
                 };
@@ -451,7 +459,7 @@ impl Desktop {
             Some(Event::Changed(item)) => DesktopNews::Changed { index, item },
             Some(Event::Gone(gone)) => DesktopNews::Gone { index, gone },
             Some(Event::Standing(standing)) => DesktopNews::Standing { index, standing },
-            Some(Event::Ended(Ended { why, by })) => return self.ended(why_of(why), by),
+            Some(Event::Ended(Ended { why, by })) => return self.ended(decode_why(why), by),
             // Ignore events from a newer API version.
             None => return,
         };
@@ -459,7 +467,7 @@ impl Desktop {
     }
 }
 
-fn why_of(why: i32) -> Why {
+fn decode_why(why: i32) -> Why {
     Why::try_from(why).unwrap_or(Why::Unspecified)
 }
 
@@ -470,7 +478,9 @@ async fn next_message(session: &mut Option<Session>) -> Result<Option<api::Deskt
     }
 }
 
-async fn next_begun(opening: &mut Option<Opening>) -> Result<Begun, String> {
+async fn next_opened_session(
+    opening: &mut Option<OpeningSession>,
+) -> Result<OpenedSession, String> {
     match opening {
         Some(opening) => opening.begun.as_mut().await,
         None => std::future::pending().await,

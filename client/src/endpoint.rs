@@ -13,17 +13,17 @@ use tonic::transport::Channel;
 use crate::islands::{NodeAdvice, Placement};
 
 /// The reason given for leaving a stalled node.
-pub(super) const STALLED: &str = "the node is unreachable or has no quorum";
+pub(super) const STALLED_REASON: &str = "the node is unreachable or has no quorum";
 /// Initial and maximum backoff after a failure.
-const REST: Duration = Duration::from_millis(100);
-const REST_MAX: Duration = Duration::from_secs(2);
+const BACKOFF_MIN: Duration = Duration::from_millis(100);
+const BACKOFF_MAX: Duration = Duration::from_secs(2);
 /// A failure that takes at least this long marks the node as unresponsive.
-const SILENT_AFTER: Duration = Duration::from_secs(1);
+const UNRESPONSIVE_THRESHOLD: Duration = Duration::from_secs(1);
 /// Timeout for a node's first response. Longer than the connect timeout.
-const SAYS_WITHIN: Duration = Duration::from_secs(8);
+const FIRST_RESPONSE_TIMEOUT: Duration = Duration::from_secs(8);
 /// The shorter timeout used when a node at the same site has failed and another site has had no
 /// failures.
-const NEIGHBOUR_SAYS_WITHIN: Duration = Duration::from_secs(2);
+const SAME_SITE_RESPONSE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A node that streams can be opened to.
 #[derive(Clone, Debug)]
@@ -38,7 +38,7 @@ pub struct Endpoint {
 
 /// An endpoint with its recent failures.
 #[derive(Debug)]
-pub(super) struct Tried {
+pub(super) struct EndpointState {
     pub node: Endpoint,
     /// Number of consecutive failures.
     pub failures: u32,
@@ -50,7 +50,7 @@ pub(super) struct Tried {
     pub advice: NodeAdvice,
 }
 
-impl Tried {
+impl EndpointState {
     pub fn new(node: Endpoint) -> Self {
         Self {
             node,
@@ -70,7 +70,7 @@ impl Tried {
     }
 
     pub fn failed(&mut self, now: Instant) {
-        let rest = REST.saturating_mul(1 << self.failures.min(8)).min(REST_MAX);
+        let rest = BACKOFF_MIN.saturating_mul(1 << self.failures.min(8)).min(BACKOFF_MAX);
         self.failures = self.failures.saturating_add(1);
         self.not_before = now + rest;
     }
@@ -79,7 +79,7 @@ impl Tried {
     pub fn not_opened(&mut self, took: Duration) {
         let now = Instant::now();
         self.failed(now);
-        if took >= SILENT_AFTER {
+        if took >= UNRESPONSIVE_THRESHOLD {
             self.silent_at = Some(now);
         }
     }
@@ -108,11 +108,11 @@ impl PlacementFeed {
 
     /// Copies changed advice to the endpoints, and returns whether there was a change. Advice that prefers none of the
     /// endpoints is ignored, so at least one endpoint always remains usable.
-    pub fn apply(&mut self, endpoints: &mut [Tried]) -> bool {
+    pub fn apply(&mut self, endpoints: &mut [EndpointState]) -> bool {
         let changed = self.0.as_mut().filter(|feed| feed.has_changed().unwrap_or(false));
         let Some(feed) = changed else { return false };
         let placement = feed.borrow_and_update();
-        let advice = |tried: &Tried| placement.advice(&tried.node.address);
+        let advice = |tried: &EndpointState| placement.advice(&tried.node.address);
         let applies = endpoints.iter().any(|tried| advice(tried) == NodeAdvice::Preferred);
         for tried in endpoints {
             tried.advice = if applies { advice(tried) } else { NodeAdvice::Neutral };
@@ -135,7 +135,7 @@ impl PlacementFeed {
 ///
 /// Preferred endpoints come first. Ties go to the first endpoint at a responsive site, then to the
 /// site that was unresponsive least recently.
-pub(super) fn next(endpoints: &[Tried], now: Instant) -> Option<usize> {
+pub(super) fn next(endpoints: &[EndpointState], now: Instant) -> Option<usize> {
     let city_silent_at = |site: &str| {
         endpoints.iter().filter(|tried| tried.node.site == site).filter_map(|t| t.silent_at).max()
     };
@@ -148,21 +148,21 @@ pub(super) fn next(endpoints: &[Tried], now: Instant) -> Option<usize> {
 }
 
 /// Returns the timeout for an endpoint's first response.
-pub(super) fn patience(endpoints: &[Tried], at: usize) -> Duration {
+pub(super) fn patience(endpoints: &[EndpointState], at: usize) -> Duration {
     let failed = |site: &str| {
         let mut there = endpoints.iter().filter(|tried| tried.node.site == site);
         there.any(|tried| tried.failures > 0)
     };
-    let is_better = |tried: &Tried| !failed(&tried.node.site);
+    let is_better = |tried: &EndpointState| !failed(&tried.node.site);
     match failed(&endpoints[at].node.site) && endpoints.iter().any(is_better) {
-        true => NEIGHBOUR_SAYS_WITHIN,
-        false => SAYS_WITHIN,
+        true => SAME_SITE_RESPONSE_TIMEOUT,
+        false => FIRST_RESPONSE_TIMEOUT,
     }
 }
 
 /// Resets all failure history after a stream has opened, so that the next search starts from the
 /// first endpoint.
-pub(super) fn found(endpoints: &mut [Tried]) {
+pub(super) fn found(endpoints: &mut [EndpointState]) {
     for tried in endpoints {
         tried.worked();
         tried.silent_at = None;

@@ -5,7 +5,7 @@ use std::time::Duration;
 use tonic::metadata::MetadataMap;
 use tonic::{Code, Status};
 
-use super::ssh_login::SessionOver;
+use super::ssh_login::SessionEnded;
 
 /// An error from a call to a cluster.
 #[derive(Debug, thiserror::Error)]
@@ -91,7 +91,7 @@ pub(super) fn is_elsewhere(status: &Status) -> bool {
             | Code::DeadlineExceeded
             | Code::ResourceExhausted
     );
-    is_unavailable && cause::<SessionOver>(status).is_none()
+    is_unavailable && cause::<SessionEnded>(status).is_none()
 }
 
 /// Returns whether the response metadata asks the client to retry later.
@@ -100,7 +100,7 @@ pub(super) fn is_too_early(metadata: &MetadataMap) -> bool {
 }
 
 /// Returns whether the node may have started executing a failed call.
-pub(super) fn may_be_begun(status: &Status) -> bool {
+pub(super) fn may_have_started(status: &Status) -> bool {
     !was_not_sent(status) && !status.metadata().contains_key(proto::NOT_DONE)
 }
 
@@ -122,7 +122,7 @@ fn cause<E: std::error::Error + 'static>(status: &Status) -> Option<&E> {
 }
 
 pub(super) fn failed(status: &Status) -> ClientError {
-    if let Some(over) = cause::<SessionOver>(status) {
+    if let Some(over) = cause::<SessionEnded>(status) {
         return ClientError::KeyNotGood { message: over.to_string() };
     }
     let message = words(status);

@@ -61,7 +61,7 @@ fresh!(
 );
 
 /// The quality of a response.
-pub(super) enum Worth {
+pub(super) enum ResponseQuality {
     /// Current and complete.
     Whole,
     /// Current, but another node may have the missing records.
@@ -70,11 +70,11 @@ pub(super) enum Worth {
     Stale,
 }
 
-pub(super) fn worth(answer: &impl Fresh) -> Worth {
+pub(super) fn worth(answer: &impl Fresh) -> ResponseQuality {
     match (is_current(answer), answer.is_incomplete()) {
-        (true, false) => Worth::Whole,
-        (true, true) => Worth::Incomplete,
-        (false, _) => Worth::Stale,
+        (true, false) => ResponseQuality::Whole,
+        (true, true) => ResponseQuality::Incomplete,
+        (false, _) => ResponseQuality::Stale,
     }
 }
 

@@ -6,10 +6,10 @@ use proto::api::v1::history_client::HistoryClient;
 use tonic::transport::Channel;
 use tonic::{Code, Status};
 
-use super::fresh::Worth;
+use super::fresh::ResponseQuality;
 use super::{ANSWER_BYTES_MAX, Client, ClientError};
 
-fn history(channel: Channel) -> HistoryClient<Channel> {
+fn new_history_client(channel: Channel) -> HistoryClient<Channel> {
     HistoryClient::new(channel).max_decoding_message_size(ANSWER_BYTES_MAX)
 }
 
@@ -29,19 +29,20 @@ impl Client {
     pub async fn screen(&self, at_ms: u64) -> Result<Option<api::Screen>, ClientError> {
         let ask = |channel| async move {
             let request = api::GetScreenRequest { at_ms };
-            history(channel).get_screen(request).await.map_err(elsewhere)
+            new_history_client(channel).get_screen(request).await.map_err(elsewhere)
         };
         let worth = |answer: &api::GetScreenResponse| match answer.screen {
-            Some(_) => Worth::Whole,
-            None => Worth::Stale,
+            Some(_) => ResponseQuality::Whole,
+            None => ResponseQuality::Stale,
         };
         Ok(self.read_preferring(ask, worth, |_, _| false).await?.screen)
     }
 
     /// Returns a time series of a few metrics, oldest first.
     pub async fn curve(&self, request: api::GetCurveRequest) -> Result<Vec<Point>, ClientError> {
-        let ask =
-            |channel| async move { history(channel).get_curve(request).await.map_err(elsewhere) };
+        let ask = |channel| async move {
+            new_history_client(channel).get_curve(request).await.map_err(elsewhere)
+        };
         Ok(self.read(ask).await?.points)
     }
 
@@ -52,7 +53,7 @@ impl Client {
     ) -> Result<api::ListEventsResponse, ClientError> {
         let ask = |channel| {
             let request = request.clone();
-            async move { history(channel).list_events(request).await.map_err(elsewhere) }
+            async move { new_history_client(channel).list_events(request).await.map_err(elsewhere) }
         };
         self.read(ask).await
     }

@@ -13,11 +13,11 @@ use tonic::transport::Channel;
 use super::silence::{PATIENCE, until_silent};
 use super::{
     Client, ClientError, Heard, Identity, NO_ANSWER, Outcome, PAUSE, channel, failed, is_elsewhere,
-    may_be_begun, outcome, slow, too_late, words,
+    may_have_started, outcome, slow, timeout_error, words,
 };
 
 /// Maximum number of additional nodes to try on referral from other nodes.
-const OTHERS_MAX: usize = 16;
+const REFERRALS_MAX: usize = 16;
 
 impl Client {
     /// Requests a certificate from each node in turn, following referrals, until one signs it.
@@ -51,7 +51,7 @@ impl Client {
                 let answer = tokio::select! {
                     biased;
                     answer = client.issue(ask.clone()) => Ok(answer),
-                    other = timeout_at(self.attempt(until), silent) => Err(other.ok()),
+                    other = timeout_at(self.attempt_deadline(until), silent) => Err(other.ok()),
                 };
                 let endpoint = &node.0;
                 let answer = match answer {
@@ -72,7 +72,7 @@ impl Client {
                         heard.note(endpoint, elsewhere.why);
                         for address in elsewhere.addresses {
                             let is_known = nodes.iter().any(|(known, _)| *known == address);
-                            if is_known || nodes.len() >= self.nodes.len() + OTHERS_MAX {
+                            if is_known || nodes.len() >= self.nodes.len() + REFERRALS_MAX {
                                 continue;
                             }
                             // A referral may not be a valid address.
@@ -83,7 +83,9 @@ impl Client {
                         }
                     }
                     Ok(Some(Issue::Answer(answer))) => match outcome(answer) {
-                        Outcome::Known(Err(error)) => return Err(self.with_clocks(error).await),
+                        Outcome::Known(Err(error)) => {
+                            return Err(self.add_clock_offset(error).await);
+                        }
                         Outcome::Known(Ok(_)) => return Err(no_certificate()),
                         Outcome::Open { may_be_done: maybe, why } => {
                             may_be_done |= maybe;
@@ -92,7 +94,7 @@ impl Client {
                     },
                     Ok(None) => return Err(no_certificate()),
                     Err(status) if is_elsewhere(&status) => {
-                        may_be_done |= may_be_begun(&status);
+                        may_be_done |= may_have_started(&status);
                         heard.note(endpoint, words(&status));
                     }
                     Err(status) => return Err(failed(&status)),
@@ -105,7 +107,7 @@ impl Client {
             }
             sleep(PAUSE).await;
             if Instant::now() >= until {
-                return Err(too_late(may_be_done, self.deadline, heard.words()));
+                return Err(timeout_error(may_be_done, self.deadline, heard.words()));
             }
         }
     }

@@ -14,7 +14,7 @@ use rustls_pki_types::CertificateDer;
 use webpki::EndEntityCert;
 
 use crate::known_nodes;
-use crate::program_key::derived;
+use crate::program_key::derive_hex;
 use crate::ssh_login::Visit;
 use crate::tls::{Credential, SharedCredential};
 
@@ -172,7 +172,7 @@ impl Identity {
     /// Deterministically derives 32 hex digits from the private key and `text`. The result cannot
     /// be computed without the key.
     pub fn derive(&self, text: &str) -> String {
-        derived(&self.key, text)
+        derive_hex(&self.key, text)
     }
 
     /// Returns the CA certificate in DER form.
@@ -181,7 +181,7 @@ impl Identity {
     }
 
     /// Returns the name that every node certificate in the cluster contains.
-    pub(super) fn any_node(&self) -> String {
+    pub(super) fn shared_node_name(&self) -> String {
         format!("nodes.{}{DOMAIN}", self.cluster)
     }
 }

@@ -35,7 +35,7 @@ use tokio::time::{Instant, sleep_until};
 use tonic::Status;
 
 use self::streams::{First, Opened, Opening, Position, Stream, next_message, next_opened, open};
-use super::endpoint::{Endpoint, PlacementFeed, STALLED, Tried};
+use super::endpoint::{Endpoint, EndpointState, PlacementFeed, STALLED_REASON};
 use super::islands::Placement;
 use super::outbox::{Done, Outbox, StreamId, has_room};
 use super::{ClientError, Committed, words};
@@ -45,7 +45,7 @@ const IN_FLIGHT_MAX: usize = 4_096;
 /// Maximum number of commands without an outcome, including those in flight.
 const PENDING_MAX: usize = 65_536;
 /// Maximum number of contacts listed in one `attach` or `reattach` message.
-const HELD_AT_ONCE_MAX: usize = 1_000;
+const ATTACH_CONTACTS_MAX: usize = 1_000;
 /// An event reported within this time counts as on time.
 const LATE_AFTER: Duration = Duration::from_millis(500);
 
@@ -118,7 +118,7 @@ struct Held {
 /// An ingress client.
 pub struct Ingress {
     name: String,
-    endpoints: Vec<Tried>,
+    endpoints: Vec<EndpointState>,
     placement: PlacementFeed,
     sites_wanted: usize,
     /// Open streams, in the preference order of their endpoints.
@@ -144,7 +144,7 @@ impl Ingress {
     pub fn new(name: &str, endpoints: Vec<Endpoint>, sites: usize, patience: Duration) -> Self {
         Self {
             name: name.to_owned(),
-            endpoints: endpoints.into_iter().map(Tried::new).collect(),
+            endpoints: endpoints.into_iter().map(EndpointState::new).collect(),
             placement: PlacementFeed::default(),
             sites_wanted: sites,
             streams: Vec::new(),
@@ -216,7 +216,7 @@ impl Ingress {
         }
         self.opening.clear();
         self.placement.invalidate();
-        self.endpoints = endpoints.into_iter().map(Tried::new).collect();
+        self.endpoints = endpoints.into_iter().map(EndpointState::new).collect();
     }
 
     /// Returns the cluster epoch to which event indexes refer, or `None` if no node has reported
@@ -250,14 +250,14 @@ impl Ingress {
                 self.done(done);
                 continue;
             }
-            let silent_at = self.first_is_silent_at();
+            let silent_at = self.command_stream_deadline();
             if silent_at.is_some_and(|at| at <= now) {
                 self.close(0, "the node does not answer".to_owned());
                 continue;
             }
             let may_open = self.open_streams(now);
             self.send(now);
-            let silent_at = self.first_is_silent_at();
+            let silent_at = self.command_stream_deadline();
             let wake = self.outbox.next_due().into_iter().chain(may_open).chain(silent_at).min();
             let is_full = self.outbox.next(now).is_some();
             let first = self.streams.first().map(|stream| stream.requests.clone());
@@ -275,7 +275,7 @@ impl Ingress {
 
     /// Returns the time at which the first stream, which carries commands, is closed unless it
     /// responds. Returns `None` if no response is outstanding or there is no other stream.
-    fn first_is_silent_at(&self) -> Option<Instant> {
+    fn command_stream_deadline(&self) -> Option<Instant> {
         let first = self.streams.first().filter(|_| self.streams.len() > 1)?;
         self.outbox.silent_at(first.id)
     }
@@ -285,7 +285,7 @@ impl Ingress {
         self.opening.retain(|opening| !self.endpoints[opening.endpoint].is_stalled());
         for at in (0..self.streams.len()).rev() {
             if self.endpoints[self.streams[at].endpoint].is_stalled() {
-                self.close(at, STALLED.to_owned());
+                self.close(at, STALLED_REASON.to_owned());
             }
         }
     }
@@ -330,7 +330,7 @@ impl Ingress {
         }
         for endpoint in to_open {
             let channel = self.endpoints[endpoint].node.channel.clone();
-            let held = self.held.iter().take(HELD_AT_ONCE_MAX).map(held_contact);
+            let held = self.held.iter().take(ATTACH_CONTACTS_MAX).map(held_contact);
             let attach = Attach { ingress: self.name.clone(), held: held.collect() };
             let opened = open(channel, attach).boxed();
             self.opening.push(Opening { endpoint, opened });
@@ -341,7 +341,7 @@ impl Ingress {
     fn opened(&mut self, at: usize, opened: Result<Opened, String>) {
         let Opening { endpoint, .. } = self.opening.remove(at);
         let address = self.endpoints[endpoint].node.address.clone();
-        let opened = opened.and_then(|opened| match self.lives_with(opened.first.epoch) {
+        let opened = opened.and_then(|opened| match self.accept_stream_epoch(opened.first.epoch) {
             true => Ok(opened),
             false => Err("it belongs to another life of the cluster".to_owned()),
         });
@@ -375,16 +375,16 @@ impl Ingress {
         self.news
             .push_back(IngressNews::Attached { endpoint: address, streams: self.streams.len() });
         for (contact, verdict) in named.into_iter().zip(verdicts) {
-            self.judge(index, contact, verdict);
+            self.apply_verdict(index, contact, verdict);
         }
-        if self.held.len() > HELD_AT_ONCE_MAX {
-            self.claim_rest();
+        if self.held.len() > ATTACH_CONTACTS_MAX {
+            self.reattach_remaining();
         }
     }
 
     /// Returns whether a stream in `epoch` may join the open streams. Adopts the epoch if no stream
     /// is open.
-    fn lives_with(&mut self, epoch: Option<u64>) -> bool {
+    fn accept_stream_epoch(&mut self, epoch: Option<u64>) -> bool {
         let Some(new) = epoch else { return true };
         if self.epoch.is_none_or(|known| known == new) {
             self.epoch = epoch;
@@ -393,7 +393,7 @@ impl Ingress {
         if !self.streams.is_empty() {
             // The open streams may lead to leftover nodes that will never commit again. Probe them
             // with a command; if it gets no outcome, the streams are closed.
-            let held = self.held.iter().take(HELD_AT_ONCE_MAX).map(held_contact);
+            let held = self.held.iter().take(ATTACH_CONTACTS_MAX).map(held_contact);
             self.outbox.ask(Command::Reattach(Reattach { contacts: held.collect() }));
             return false;
         }
@@ -406,9 +406,9 @@ impl Ingress {
     }
 
     /// Reattaches the contacts that did not fit into the stream's first message.
-    fn claim_rest(&mut self) {
-        let rest: Vec<_> = self.held.iter().skip(HELD_AT_ONCE_MAX).map(held_contact).collect();
-        for contacts in rest.chunks(HELD_AT_ONCE_MAX) {
+    fn reattach_remaining(&mut self) {
+        let rest: Vec<_> = self.held.iter().skip(ATTACH_CONTACTS_MAX).map(held_contact).collect();
+        for contacts in rest.chunks(ATTACH_CONTACTS_MAX) {
             // If the outbox is full, it is full of commands about these same contacts, whose
             // replies reveal the same information.
             self.outbox.ask(Command::Reattach(Reattach { contacts: contacts.to_vec() }));
@@ -468,7 +468,7 @@ impl Ingress {
             ) => {
                 let contacts = asked.contacts.iter().map(|held| held.contact.clone());
                 for (contact, verdict) in contacts.zip(verdicts.clone()) {
-                    self.judge(*index, contact, verdict);
+                    self.apply_verdict(*index, contact, verdict);
                 }
             }
             _ => {}
@@ -482,7 +482,7 @@ impl Ingress {
     /// another stream, so the verdict may be the older of the two. In that case it applies only if
     /// events may have been missed, that is, if the contact has had no verdict since
     /// `attached_since`.
-    fn judge(&mut self, index: u64, contact: String, verdict: Verdict) {
+    fn apply_verdict(&mut self, index: u64, contact: String, verdict: Verdict) {
         let since = self.attached_since;
         let is_new = |held: &&mut Held| {
             let may_miss = held.judged < since;

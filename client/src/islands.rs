@@ -25,7 +25,9 @@ pub use decision::{Decision, Seen, SeenNode, Side, decide};
 pub use looks::Looks;
 pub use placement::{NodeAdvice, Placement, PlacementTracker};
 
-use super::{Client, ClientError, NO_ANSWER, failed, is_elsewhere, may_be_begun, too_late, words};
+use super::{
+    Client, ClientError, NO_ANSWER, failed, is_elsewhere, may_have_started, timeout_error, words,
+};
 
 impl Client {
     /// Queries all nodes concurrently for their quorum and island status, and returns the responses
@@ -47,9 +49,9 @@ impl Client {
         node: &str,
         why: Option<&str>,
     ) -> Result<api::IslandStatus, ClientError> {
-        let (request, reason) = self.of_person(why).await;
+        let (request, reason) = self.operator_request(why).await;
         let ask = api::BeginIslandRequest { request, reason };
-        self.ask_at(node, |channel| async move { IslandsClient::new(channel).begin(ask).await })
+        self.call_node(node, |channel| async move { IslandsClient::new(channel).begin(ask).await })
             .await
     }
 
@@ -63,20 +65,24 @@ impl Client {
         epoch: u64,
         why: Option<&str>,
     ) -> Result<api::IslandStatus, ClientError> {
-        let (request, reason) = self.of_person(why).await;
+        let (request, reason) = self.operator_request(why).await;
         let ask = api::EndIslandRequest { epoch, request, reason };
-        self.ask_at(node, |channel| async move { IslandsClient::new(channel).end(ask).await }).await
+        self.call_node(node, |channel| async move { IslandsClient::new(channel).end(ask).await })
+            .await
     }
 
     /// Returns the request and reason for an operator's call. An ingress sends neither.
-    async fn of_person(&self, why: Option<&str>) -> (Option<stored::Request>, Option<String>) {
+    async fn operator_request(
+        &self,
+        why: Option<&str>,
+    ) -> (Option<stored::Request>, Option<String>) {
         let Some(why) = why else { return (None, None) };
         let request = self.sign(self.new_request().await);
         (Some(request), Some(why.to_owned()).filter(|why| !why.is_empty()))
     }
 
     /// Calls one specific node, without failover.
-    async fn ask_at<T, F>(
+    async fn call_node<T, F>(
         &self,
         node: &str,
         ask: impl FnOnce(Channel) -> F,
@@ -90,10 +96,10 @@ impl Client {
         match timeout(self.deadline, ask(channel.clone())).await {
             Ok(Ok(answer)) => Ok(answer.into_inner()),
             Ok(Err(status)) if is_elsewhere(&status) => {
-                Err(too_late(may_be_begun(&status), self.deadline, words(&status)))
+                Err(timeout_error(may_have_started(&status), self.deadline, words(&status)))
             }
             Ok(Err(status)) => Err(failed(&status)),
-            Err(_) => Err(too_late(true, self.deadline, NO_ANSWER.to_owned())),
+            Err(_) => Err(timeout_error(true, self.deadline, NO_ANSWER.to_owned())),
         }
     }
 }

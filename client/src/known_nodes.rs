@@ -31,7 +31,7 @@ const HEAD: &str = "# The nodes of the cluster, for when those in the identity d
                     this file, and can do without it.\n";
 
 /// Returns the path of the cache file for an identity.
-fn beside(identity: &Path) -> PathBuf {
+fn node_cache_path(identity: &Path) -> PathBuf {
     let mut name = identity.as_os_str().to_owned();
     name.push(".nodes");
     name.into()
@@ -39,7 +39,7 @@ fn beside(identity: &Path) -> PathBuf {
 
 /// Returns the addresses cached for `cluster` next to an identity, if any.
 pub(super) fn read(identity: &Path, cluster: &str) -> Vec<String> {
-    let path = beside(identity);
+    let path = node_cache_path(identity);
     let mut text = String::new();
     // The path may be something else, such as a pipe, that would block the read.
     let is_file = fs::metadata(&path).is_ok_and(|found| found.is_file());
@@ -56,7 +56,7 @@ fn cluster_line(cluster: &str) -> String {
 }
 
 /// Orders node addresses round-robin by site, because a whole site may be unreachable.
-fn by_turns(nodes: &[(String, String)]) -> Vec<String> {
+fn interleave_by_site(nodes: &[(String, String)]) -> Vec<String> {
     let mut turns: Vec<(usize, &str)> = Vec::new();
     for (at, (site, address)) in nodes.iter().enumerate() {
         if super::is_endpoint(address) {
@@ -71,7 +71,7 @@ fn by_turns(nodes: &[(String, String)]) -> Vec<String> {
 /// Replaces the cache file atomically. The file gets the identity's owner, even when run as root. A
 /// service's own directory contains no identity.
 fn write(identity: &Path, text: &str) -> io::Result<()> {
-    let path = beside(identity);
+    let path = node_cache_path(identity);
     let mut new = path.clone().into_os_string();
     new.push(format!(".{}", std::process::id()));
     let mut file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(&new)?;
@@ -94,7 +94,7 @@ impl Identity {
     /// The list is used by clients created afterwards, and is persisted if the identity was loaded
     /// from a file.
     pub fn remember(&self, nodes: &[(String, String)]) -> bool {
-        let nodes = by_turns(nodes);
+        let nodes = interleave_by_site(nodes);
         // Poisoning is harmless because the value is replaced as a whole.
         let mut known = self.known.lock().unwrap_or_else(PoisonError::into_inner);
         if nodes.is_empty() || nodes == *known {
@@ -205,7 +205,7 @@ mod tests {
         let path = folder.path().join("operator.identity");
         fs::write(&path, "").expect("mine");
         // Put a directory at the file's path, which not even root can replace.
-        fs::create_dir_all(beside(&path).join("full")).expect("mine");
+        fs::create_dir_all(node_cache_path(&path).join("full")).expect("mine");
         fs::set_permissions(&path, fs::Permissions::from_mode(0o400)).expect("mine");
         let identity = identity(&path);
         assert!(identity.remember(&nodes(&[("lviv", "lviv-1:7400")])));

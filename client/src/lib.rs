@@ -115,23 +115,23 @@ use clock::ClusterClock;
 pub use desktop::{Desktop, DesktopNews};
 pub use endpoint::Endpoint;
 pub use error::ClientError;
-use error::{failed, is_elsewhere, is_too_early, may_be_begun, was_not_sent, words};
+use error::{failed, is_elsewhere, is_too_early, may_have_started, was_not_sent, words};
 pub use export::Export;
 pub use fresh::CURRENT_MS_MAX;
 pub use fresh::Fresh;
-use fresh::Worth;
+use fresh::ResponseQuality;
 pub use fresh::is_current;
 pub use identity::{Identity, IdentityError};
 pub use ingress::{Ingress, IngressNews, event_age_ms};
 pub use invitation::Invitation;
 pub use new_key::{NewKey, NewKeyError};
 pub use outcome::Committed;
-use outcome::{Outcome, outcome, too_late};
+use outcome::{Outcome, outcome, timeout_error};
 pub use program_key::ProgramKey;
 pub use question::Question;
 pub use renewal::RenewalError;
 pub use replicas::Comparison;
-use rounds::{Reading, Sending};
+use rounds::{CommandRetry, ReadRetry};
 pub use silence::until_silent;
 use ssh_login::elsewhere::Elsewhere;
 use ssh_login::{THIS_MACHINE, Visit};
@@ -145,16 +145,16 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Keep-alive interval and timeout for connections with open streams. This is the only way for an
 /// idle agent to detect a hung node.
-const PING_AFTER: Duration = Duration::from_secs(1);
-const PONG_WITHIN: Duration = Duration::from_secs(5);
+const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(1);
+const KEEP_ALIVE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Minimum time that a node gets to respond before another is tried, deadline permitting.
-const ATTEMPT_MIN: Duration = Duration::from_secs(1);
+const ATTEMPT_TIMEOUT_MIN: Duration = Duration::from_secs(1);
 /// Time for the other nodes to contradict a "not found" or "not permitted" response, or to improve
 /// on an incomplete one. Also the time after which a read fails if some nodes do not implement it
 /// and the rest are down.
-const OBJECTION: Duration = Duration::from_secs(1);
+const BETTER_RESPONSE_TIMEOUT: Duration = Duration::from_secs(1);
 /// How long to keep retrying while every node asks to retry later.
-const TOO_EARLY: Duration = Duration::from_secs(1);
+const RETRY_LATER_TIMEOUT: Duration = Duration::from_secs(1);
 /// Pause before all endpoints are tried again.
 const PAUSE: Duration = Duration::from_millis(50);
 /// Maximum response size: 1,000 agents of 1 KiB each, with headroom.
@@ -225,7 +225,7 @@ impl Client {
         let (nodes, clock) = (nodes.collect::<Result<_, _>>()?, ClusterClock::default());
         let named =
             Self { nodes, named: endpoints.len(), deadline, elevation: None, act: None, clock };
-        named.and_known(identity, known)
+        named.with_cached_nodes(identity, known)
     }
 
     /// Returns a clone that uses the nodes currently [cached](Identity::remember) by `identity`.
@@ -233,10 +233,14 @@ impl Client {
     ///
     /// Must be called within a tokio runtime.
     pub fn with_known(&self, identity: &Identity) -> Result<Self, ClientError> {
-        self.clone().and_known(identity, &identity.known())
+        self.clone().with_cached_nodes(identity, &identity.known())
     }
 
-    fn and_known(mut self, identity: &Identity, known: &[String]) -> Result<Self, ClientError> {
+    fn with_cached_nodes(
+        mut self,
+        identity: &Identity,
+        known: &[String],
+    ) -> Result<Self, ClientError> {
         let mut others = self.nodes.split_off(self.named);
         for endpoint in known {
             if self.nodes.iter().any(|(other, _)| other == endpoint) {
@@ -304,7 +308,7 @@ impl Client {
     where
         F: Future<Output = Result<Response<T>, Status>>,
     {
-        self.read_preferring(ask, |_| Worth::Whole, |_, _| false).await
+        self.read_preferring(ask, |_| ResponseQuality::Whole, |_, _| false).await
     }
 
     /// Tries each node in turn until one returns a current response.
@@ -330,13 +334,13 @@ impl Client {
     async fn read_preferring<T, F>(
         &self,
         ask: impl Fn(Channel) -> F,
-        worth: impl Fn(&T) -> Worth,
+        worth: impl Fn(&T) -> ResponseQuality,
         is_better: impl Fn(&T, &T) -> bool,
     ) -> Result<T, ClientError>
     where
         F: Future<Output = Result<Response<T>, Status>>,
     {
-        let mut reading = Reading::new(self);
+        let mut reading = ReadRetry::new(self);
         loop {
             let mut best: Option<T> = None;
             while let Some((node, until)) = reading.next_node()? {
@@ -345,7 +349,7 @@ impl Client {
                         reading.note_heard();
                         let answer = answer.into_inner();
                         match worth(&answer) {
-                            Worth::Whole => return Ok(answer),
+                            ResponseQuality::Whole => return Ok(answer),
                             worth => reading.note_answer(&worth),
                         }
                         if best.as_ref().is_none_or(|best| is_better(&answer, best)) {
@@ -364,9 +368,9 @@ impl Client {
     }
 
     /// Returns the deadline for one node's response.
-    fn attempt(&self, until: Instant) -> Instant {
+    fn attempt_deadline(&self, until: Instant) -> Instant {
         let nodes = u32::try_from(self.nodes.len()).unwrap_or(u32::MAX);
-        let share = (self.deadline / nodes).max(ATTEMPT_MIN);
+        let share = (self.deadline / nodes).max(ATTEMPT_TIMEOUT_MIN);
         until.min(Instant::now() + share)
     }
 
@@ -376,7 +380,7 @@ impl Client {
     where
         F: Future<Output = Result<Response<api::Answer>, Status>>,
     {
-        let mut sending = Sending::new(self);
+        let mut sending = CommandRetry::new(self);
         loop {
             while let Some((node, until)) = sending.next_node() {
                 let answer = sending.answer(until, send(node)).await;
@@ -427,27 +431,27 @@ pub fn new_request() -> stored::Request {
 }
 
 /// Creates the channel from an SSH login to a node.
-fn visit_channel(
+fn ssh_login_channel(
     identity: &Identity,
     visit: &Visit,
     endpoint: &str,
 ) -> Result<Channel, ClientError> {
     // A placeholder URI: the connector knows the address and handles TLS.
     let node = tonic::transport::Endpoint::from_static("http://ssh")
-        .http2_keep_alive_interval(PING_AFTER)
-        .keep_alive_timeout(PONG_WITHIN);
-    let node = addressed(node, identity.island)?;
+        .http2_keep_alive_interval(KEEP_ALIVE_INTERVAL)
+        .keep_alive_timeout(KEEP_ALIVE_TIMEOUT);
+    let node = route_to_island(node, identity.island)?;
     if endpoint == THIS_MACHINE {
         return Ok(node.connect_with_connector_lazy(visit.clone()));
     }
-    let elsewhere = Elsewhere::new(visit, endpoint, identity.any_node())
+    let elsewhere = Elsewhere::new(visit, endpoint, identity.shared_node_name())
         .map_err(|why| ClientError::BadIdentity { why: why.to_string() })?;
     let node = node.connect_timeout(CONNECT_TIMEOUT + HANDSHAKE_TIMEOUT);
     Ok(node.connect_with_connector_lazy(elsewhere))
 }
 
 /// Routes calls to the island with the given epoch, if any, instead of to the node that hosts it.
-fn addressed(
+fn route_to_island(
     node: tonic::transport::Endpoint,
     island: Option<u64>,
 ) -> Result<tonic::transport::Endpoint, ClientError> {
@@ -466,7 +470,7 @@ fn is_endpoint(text: &str) -> bool {
 
 fn channel(identity: &Identity, endpoint: &str) -> Result<Channel, ClientError> {
     if let Some(visit) = &identity.visit {
-        return visit_channel(identity, visit, endpoint);
+        return ssh_login_channel(identity, visit, endpoint);
     }
     let bad = || ClientError::BadEndpoint { endpoint: endpoint.to_owned() };
     if !is_endpoint(endpoint) {
@@ -476,9 +480,9 @@ fn channel(identity: &Identity, endpoint: &str) -> Result<Channel, ClientError> 
     // the `https` origin.
     let node = tonic::transport::Endpoint::from_shared(format!("http://{endpoint}"));
     let origin = format!("https://{endpoint}").parse().map_err(|_| bad())?;
-    Ok(addressed(node.map_err(|_| bad())?.origin(origin), identity.island)?
-        .http2_keep_alive_interval(PING_AFTER)
-        .keep_alive_timeout(PONG_WITHIN)
+    Ok(route_to_island(node.map_err(|_| bad())?.origin(origin), identity.island)?
+        .http2_keep_alive_interval(KEEP_ALIVE_INTERVAL)
+        .keep_alive_timeout(KEEP_ALIVE_TIMEOUT)
         .connect_with_connector_lazy(tls::Connector::new(identity)?))
 }
 

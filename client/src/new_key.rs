@@ -104,7 +104,7 @@ impl NewKey {
                 if known.principal != *principal || known.days != days {
                     return Err(other());
                 }
-                known.check_place()?;
+                known.check_output_writable()?;
                 return Ok(known);
             }
             Err(IdentityError::File { error }) if error.kind() == io::ErrorKind::NotFound => {}
@@ -124,7 +124,7 @@ impl NewKey {
             is_streamed,
         };
         if !is_streamed {
-            key.check_place()?;
+            key.check_output_writable()?;
             write_private(&pending, &key.to_text(), false)?;
         }
         Ok(key)
@@ -171,7 +171,7 @@ impl NewKey {
             request: Some(self.request.clone()),
             reason: reason.map(str::to_owned),
             principal: self.principal.to_string(),
-            signing_request: signed.map_err(|error| crypto(&error))?.der().to_vec().into(),
+            signing_request: signed.map_err(|error| crypto_error(&error))?.der().to_vec().into(),
             days: self.days,
         })
     }
@@ -212,7 +212,7 @@ impl NewKey {
             return Ok(());
         }
         let path = beside(&self.out, "pending");
-        let removed = fs::remove_file(&path).and_then(|()| sync_folder(&path));
+        let removed = fs::remove_file(&path).and_then(|()| sync_parent_dir(&path));
         removed.map_err(|error| NewKeyError::File { path, error })
     }
 
@@ -222,7 +222,7 @@ impl NewKey {
     }
 
     /// Checks that `out` can be written, before a certificate is requested.
-    fn check_place(&self) -> Result<(), NewKeyError> {
+    fn check_output_writable(&self) -> Result<(), NewKeyError> {
         let is_free = fs::symlink_metadata(&self.out)
             .is_err_and(|error| error.kind() == io::ErrorKind::NotFound);
         match is_free || self.replace || self.is_written() {
@@ -277,10 +277,10 @@ impl NewKey {
 }
 
 fn generate(algorithm: &'static SignatureAlgorithm) -> Result<KeyPair, NewKeyError> {
-    KeyPair::generate_for(algorithm).map_err(|error| crypto(&error))
+    KeyPair::generate_for(algorithm).map_err(|error| crypto_error(&error))
 }
 
-fn crypto(error: &rcgen::Error) -> NewKeyError {
+fn crypto_error(error: &rcgen::Error) -> NewKeyError {
     NewKeyError::Crypto { what: error.to_string() }
 }
 
@@ -298,7 +298,7 @@ pub(super) fn beside(path: &Path, suffix: &str) -> PathBuf {
 }
 
 /// Syncs the directory that contains `path`.
-fn sync_folder(path: &Path) -> io::Result<()> {
+fn sync_parent_dir(path: &Path) -> io::Result<()> {
     let folder = path.parent().filter(|folder| !folder.as_os_str().is_empty());
     File::open(folder.unwrap_or(Path::new(".")))?.sync_all()
 }
@@ -323,7 +323,7 @@ pub(super) fn write_private(path: &Path, text: &str, replace: bool) -> Result<()
         let linked = fs::hard_link(&new, path);
         fs::remove_file(&new)?;
         linked?;
-        sync_folder(path)
+        sync_parent_dir(path)
     };
     write().map_err(|error| match error.kind() {
         io::ErrorKind::AlreadyExists => NewKeyError::Exists { path: path.to_owned() },

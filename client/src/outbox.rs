@@ -15,24 +15,24 @@ use proto::api::v1 as api;
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 
-use super::{ClientError, Committed, Outcome, outcome, too_late};
+use super::{ClientError, Committed, Outcome, outcome, timeout_error};
 
 /// Delay before resending a command that was not accepted.
-const PAUSE: Duration = Duration::from_millis(50);
+const RESEND_DELAY: Duration = Duration::from_millis(50);
 
 /// A stream whose responses carry no final outcome for this long is abandoned, so clients leave a
 /// node that the cluster has lost after 3 s.
-const BARREN_AFTER: Duration = Duration::from_secs(3);
+const NO_OUTCOME_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// A stream that does not respond at all for this long is abandoned, if there is another stream.
 /// This exceeds the time that commands wait during a leader election.
-const SILENT_AFTER: Duration = Duration::from_secs(5);
+const NO_RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The serial number of a client's stream.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct StreamId(pub u64);
 
-struct Pending<R> {
+struct PendingCommand<R> {
     request: R,
     until: Instant,
     /// The stream that the command was sent over, or `None` if it is waiting to be sent.
@@ -51,7 +51,7 @@ pub(super) struct Outbox<R> {
     /// Maximum total number of commands.
     pending_max: usize,
     next_tag: u64,
-    pending: BTreeMap<u64, Pending<R>>,
+    pending: BTreeMap<u64, PendingCommand<R>>,
     waiting: VecDeque<u64>,
     /// Commands that were not accepted, each with its retry time, in order.
     pausing: VecDeque<(Instant, u64)>,
@@ -91,7 +91,8 @@ impl<R: Clone> Outbox<R> {
         self.next_tag += 1;
         let until = Instant::now() + self.patience;
         let last = "no stream to any node is open".to_owned();
-        self.pending.insert(tag, Pending { request, until, sent: None, may_be_done: false, last });
+        self.pending
+            .insert(tag, PendingCommand { request, until, sent: None, may_be_done: false, last });
         self.waiting.push_back(tag);
         Some(tag)
     }
@@ -184,7 +185,7 @@ impl<R: Clone> Outbox<R> {
                 if self.barren.is_none_or(|(stream, _)| stream != over) {
                     self.barren = Some((over, now));
                 }
-                self.pausing.push_back((now + PAUSE, tag));
+                self.pausing.push_back((now + RESEND_DELAY, tag));
                 None
             }
         }
@@ -194,15 +195,15 @@ impl<R: Clone> Outbox<R> {
     /// from a partitioned node. Another node may still reach the quorum.
     pub fn is_barren(&self, stream: StreamId, now: Instant) -> Option<String> {
         let (_, since) = self.barren.filter(|(barren, _)| *barren == stream)?;
-        let words = || format!("nothing has had an outcome for {} s", BARREN_AFTER.as_secs());
-        (now >= since + BARREN_AFTER).then(words)
+        let words = || format!("nothing has had an outcome for {} s", NO_OUTCOME_TIMEOUT.as_secs());
+        (now >= since + NO_OUTCOME_TIMEOUT).then(words)
     }
 
     /// Returns the time at which `stream` counts as unresponsive, or `None` if no response is
     /// outstanding.
     pub fn silent_at(&self, stream: StreamId) -> Option<Instant> {
         let (_, since) = self.owes.filter(|(owing, _)| *owing == stream)?;
-        Some(since + SILENT_AFTER)
+        Some(since + NO_RESPONSE_TIMEOUT)
     }
 
     /// Removes and returns a command that has timed out.
@@ -222,7 +223,7 @@ impl<R: Clone> Outbox<R> {
         self.in_flight -= usize::from(pending.sent.is_some());
         // A response with the outcome may be in flight.
         let may_be_done = pending.may_be_done || pending.sent.is_some();
-        Some((tag, pending.request, Err(too_late(may_be_done, self.patience, pending.last))))
+        Some((tag, pending.request, Err(timeout_error(may_be_done, self.patience, pending.last))))
     }
 
     /// Returns the earliest time at which [`next`](Self::next) or [`expired`](Self::expired) may
@@ -299,7 +300,7 @@ mod tests {
         assert_eq!(send(&mut outbox, FIRST), Some(tag));
         assert!(outbox.answered(FIRST, tag, unavailable(), Instant::now()).is_none());
         assert_eq!(send(&mut outbox, FIRST), None);
-        tokio::time::advance(PAUSE).await;
+        tokio::time::advance(RESEND_DELAY).await;
         assert_eq!(outbox.next_due(), Some(Instant::now()));
         assert_eq!(send(&mut outbox, FIRST), Some(tag));
         assert!(outbox.answered(FIRST, tag, unavailable(), Instant::now()).is_none());
@@ -314,12 +315,12 @@ mod tests {
     async fn stream_without_outcomes_is_abandoned() {
         let mut outbox = outbox();
         let tag = outbox.ask("a").expect("room");
-        let end = Instant::now() + BARREN_AFTER;
+        let end = Instant::now() + NO_OUTCOME_TIMEOUT;
         while Instant::now() < end {
             assert_eq!(outbox.is_barren(FIRST, Instant::now()), None);
             assert_eq!(send(&mut outbox, FIRST), Some(tag));
             assert!(outbox.answered(FIRST, tag, unavailable(), Instant::now()).is_none());
-            tokio::time::advance(PAUSE).await;
+            tokio::time::advance(RESEND_DELAY).await;
         }
         assert!(outbox.is_barren(FIRST, Instant::now()).is_some());
         assert_eq!(outbox.is_barren(SECOND, Instant::now()), None);
@@ -346,7 +347,7 @@ mod tests {
     async fn unanswered_cancelled_command_still_marks_stream_unresponsive() {
         let mut outbox = outbox();
         let [first, second] = ["a", "b"].map(|name| outbox.ask(name).expect("room"));
-        let silent_at = Instant::now() + SILENT_AFTER;
+        let silent_at = Instant::now() + NO_RESPONSE_TIMEOUT;
         assert_eq!(send(&mut outbox, FIRST), Some(first));
         tokio::time::advance(Duration::from_secs(1)).await;
         assert!(outbox.give_up(first).is_some());

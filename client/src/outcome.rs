@@ -64,7 +64,7 @@ pub(super) fn outcome(answer: api::Answer) -> Outcome {
 }
 
 /// Returns the error for a command that timed out.
-pub(super) fn too_late(may_be_done: bool, within: Duration, last: String) -> ClientError {
+pub(super) fn timeout_error(may_be_done: bool, within: Duration, last: String) -> ClientError {
     match may_be_done {
         true => ClientError::Unknown { last },
         false => ClientError::Unavailable { within, last },

@@ -60,7 +60,7 @@ impl ProgramKey {
 
     /// Deterministically derives 32 hex digits from the key and `text`.
     pub fn derive(&self, text: &str) -> String {
-        derived(&self.secret, text)
+        derive_hex(&self.secret, text)
     }
 
     /// Attaches the integration's address, which calls then pass on for the audit log.
@@ -94,7 +94,7 @@ pub(super) fn sha256(text: &str) -> [u8; 32] {
 }
 
 /// Derives 32 hex digits from `secret` and `text`.
-pub(super) fn derived(secret: &str, text: &str) -> String {
+pub(super) fn derive_hex(secret: &str, text: &str) -> String {
     HEXLOWER.encode(&sha256(&format!("{secret}\0{text}"))[..16])
 }
 

@@ -12,14 +12,14 @@ use proto::api::v1::answer::Refused;
 use super::ClientError;
 
 /// Number of cached rejections; more than a client formats at one time.
-const KEPT_MAX: usize = 256;
+const CACHED_REJECTIONS_MAX: usize = 256;
 
 /// The most recent distinct rejections, oldest first.
-static LATEST: Mutex<VecDeque<Refused>> = Mutex::new(VecDeque::new());
+static RECENT_REJECTIONS: Mutex<VecDeque<Refused>> = Mutex::new(VecDeque::new());
 
 fn latest() -> MutexGuard<'static, VecDeque<Refused>> {
     // No code under this lock panics half-way.
-    LATEST.lock().unwrap_or_else(PoisonError::into_inner)
+    RECENT_REJECTIONS.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// Caches a rejection if it has template values.
@@ -29,7 +29,7 @@ pub(super) fn keep(refused: &Refused) {
     }
     let mut latest = latest();
     latest.retain(|kept| kept.message != refused.message);
-    if latest.len() == KEPT_MAX {
+    if latest.len() == CACHED_REJECTIONS_MAX {
         latest.pop_front();
     }
     latest.push_back(refused.clone());
@@ -77,7 +77,7 @@ mod tests {
         assert_eq!(error("kept").refusal(), without("kept"));
         keep(&refused("kept"));
         assert_eq!(error("kept").refusal(), Some(refused("kept")));
-        for n in 0..KEPT_MAX - 1 {
+        for n in 0..CACHED_REJECTIONS_MAX - 1 {
             keep(&refused(&n.to_string()));
             keep(&refused("0"));
         }

@@ -11,9 +11,9 @@ use tonic::transport::Channel;
 use super::{Client, ClientError, answer_bytes_max, failed};
 
 /// Timeout for one node's status.
-const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
+const STATUS_TIMEOUT: Duration = Duration::from_secs(5);
 /// Delay before polling the nodes again.
-const ASK_AGAIN_AFTER: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// The result of comparing the states of all nodes.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -31,11 +31,11 @@ impl Client {
     pub async fn cluster_at(channel: Channel) -> Result<api::GetClusterResponse, ClientError> {
         let mut client = ReadsClient::new(channel).max_decoding_message_size(answer_bytes_max());
         let request = api::GetClusterRequest { linearizable: false };
-        match timeout(ANSWER_TIMEOUT, client.get_cluster(request)).await {
+        match timeout(STATUS_TIMEOUT, client.get_cluster(request)).await {
             Ok(Ok(answer)) => Ok(answer.into_inner()),
             Ok(Err(status)) => Err(failed(&status)),
             Err(_) => Err(ClientError::Unavailable {
-                within: ANSWER_TIMEOUT,
+                within: STATUS_TIMEOUT,
                 last: "it did not answer".to_owned(),
             }),
         }
@@ -47,7 +47,7 @@ impl Client {
         let until = Instant::now() + self.deadline;
         let mut last = "no node leads".to_owned();
         loop {
-            for (at, answer) in self.ask_each().await.into_iter().enumerate() {
+            for (at, answer) in self.query_each_node().await.into_iter().enumerate() {
                 match answer {
                     Ok(answer) => {
                         let says = answer.freshness.unwrap_or_default();
@@ -66,7 +66,7 @@ impl Client {
             if Instant::now() >= until {
                 return Err(ClientError::Unavailable { within: self.deadline, last });
             }
-            sleep(ASK_AGAIN_AFTER).await;
+            sleep(POLL_INTERVAL).await;
         }
     }
 
@@ -80,13 +80,13 @@ impl Client {
     pub async fn compare_states(&self) -> Result<Comparison, ClientError> {
         let until = Instant::now() + self.deadline;
         loop {
-            let answers: Result<Vec<_>, _> = self.ask_each().await.into_iter().collect();
+            let answers: Result<Vec<_>, _> = self.query_each_node().await.into_iter().collect();
             let last = match answers {
                 Err(error @ (ClientError::NotPermitted { .. } | ClientError::Failed { .. })) => {
                     return Err(error);
                 }
                 Err(error) => error.to_string(),
-                Ok(answers) => match compare(&answers) {
+                Ok(answers) => match compare_state_hashes(&answers) {
                     Some(comparison) => return Ok(comparison),
                     None => "they have not applied the same entries yet".to_owned(),
                 },
@@ -94,11 +94,11 @@ impl Client {
             if Instant::now() >= until {
                 return Err(ClientError::Unavailable { within: self.deadline, last });
             }
-            sleep(ASK_AGAIN_AFTER).await;
+            sleep(POLL_INTERVAL).await;
         }
     }
 
-    async fn ask_each(&self) -> Vec<Result<api::GetClusterResponse, ClientError>> {
+    async fn query_each_node(&self) -> Vec<Result<api::GetClusterResponse, ClientError>> {
         join_all(self.nodes.iter().map(|(_, channel)| Self::cluster_at(channel.clone()))).await
     }
 }
@@ -106,7 +106,7 @@ impl Client {
 /// Compares the nodes' state hashes. Returns `None` if the nodes are at different log indexes.
 ///
 /// A halted node counts as a mismatch, because a node that diverges halts and never catches up.
-fn compare(answers: &[api::GetClusterResponse]) -> Option<Comparison> {
+fn compare_state_hashes(answers: &[api::GetClusterResponse]) -> Option<Comparison> {
     let halted = answers.iter().find(|answer| {
         answer.freshness.as_ref().is_some_and(|freshness| freshness.halted.is_some())
     });
@@ -145,14 +145,17 @@ mod tests {
 
     #[test]
     fn states_are_compared_only_at_same_index() {
-        assert_eq!(compare(&[says(7, "a"), says(8, "a")]), None);
-        assert!(compare(&[says(7, "a"), says(7, "a"), says(7, "a")]).is_some_and(|c| c.equal));
-        assert!(compare(&[says(7, "a"), says(7, "b")]).is_some_and(|c| !c.equal));
+        assert_eq!(compare_state_hashes(&[says(7, "a"), says(8, "a")]), None);
+        assert!(
+            compare_state_hashes(&[says(7, "a"), says(7, "a"), says(7, "a")])
+                .is_some_and(|c| c.equal)
+        );
+        assert!(compare_state_hashes(&[says(7, "a"), says(7, "b")]).is_some_and(|c| !c.equal));
         let mut halted = says(6, "b");
         let freshness = halted.freshness.as_mut().expect("it has one");
         freshness.halted = Some("its state differs".into());
-        assert!(compare(&[says(7, "a"), halted]).is_some_and(|c| !c.equal));
-        assert_eq!(compare(&[]), None);
-        assert_eq!(compare(&[says(7, "a"), api::GetClusterResponse::default()]), None);
+        assert!(compare_state_hashes(&[says(7, "a"), halted]).is_some_and(|c| !c.equal));
+        assert_eq!(compare_state_hashes(&[]), None);
+        assert_eq!(compare_state_hashes(&[says(7, "a"), api::GetClusterResponse::default()]), None);
     }
 }

@@ -11,15 +11,15 @@ use tokio::time::{Instant, sleep, sleep_until, timeout_at};
 use tonic::transport::Channel;
 use tonic::{Code, Response, Status};
 
-use super::fresh::Worth;
+use super::fresh::ResponseQuality;
 use super::silence::{PATIENCE, until_silent};
 use super::{
-    ATTEMPT_MIN, Client, ClientError, Committed, Heard, NO_ANSWER, OBJECTION, Outcome, PAUSE,
-    TOO_EARLY, failed, is_elsewhere, is_too_early, may_be_begun, outcome, slow, too_late,
-    was_not_sent, words,
+    ATTEMPT_TIMEOUT_MIN, BETTER_RESPONSE_TIMEOUT, Client, ClientError, Committed, Heard, NO_ANSWER,
+    Outcome, PAUSE, RETRY_LATER_TIMEOUT, failed, is_elsewhere, is_too_early, may_have_started,
+    outcome, slow, timeout_error, was_not_sent, words,
 };
 
-struct Rounds<'a> {
+struct RetryRounds<'a> {
     client: &'a Client,
     begun: Instant,
     until: Instant,
@@ -39,7 +39,7 @@ struct Rounds<'a> {
     heard: Heard,
 }
 
-impl<'a> Rounds<'a> {
+impl<'a> RetryRounds<'a> {
     fn new(client: &'a Client) -> Self {
         let begun = Instant::now();
         Self {
@@ -72,20 +72,20 @@ impl<'a> Rounds<'a> {
         };
         (self.endpoint, self.asked_at) = (endpoint, now);
         let (sharers, latest) = match is_named {
-            true => (self.named, self.time_for_named(now)),
+            true => (self.named, self.configured_nodes_deadline(now)),
             false => (self.nodes.len(), others_until.map_or(self.until, |at| at.min(self.until))),
         };
         let share = self.client.deadline / u32::try_from(sharers).unwrap_or(u32::MAX);
-        Some((channel.clone(), latest.min(now + share.max(ATTEMPT_MIN))))
+        Some((channel.clone(), latest.min(now + share.max(ATTEMPT_TIMEOUT_MIN))))
     }
 
     /// Returns the latest deadline for configured nodes, which reserves some time for cached nodes.
-    fn time_for_named(&self, now: Instant) -> Instant {
+    fn configured_nodes_deadline(&self, now: Instant) -> Instant {
         if self.named == self.nodes.len() {
             return self.until;
         }
-        let left = (self.client.deadline / 4).min(2 * ATTEMPT_MIN);
-        (now + ATTEMPT_MIN).max(self.until - left).min(self.until)
+        let left = (self.client.deadline / 4).min(2 * ATTEMPT_TIMEOUT_MIN);
+        (now + ATTEMPT_TIMEOUT_MIN).max(self.until - left).min(self.until)
     }
 
     /// Waits for the current node's response. Returns `None` on timeout, or if the node is
@@ -94,7 +94,7 @@ impl<'a> Rounds<'a> {
         tokio::select! {
             biased;
             answer = asked => Some(answer),
-            () = self.given_up(until) => None,
+            () = self.until_attempt_ends(until) => None,
         }
     }
 
@@ -102,7 +102,7 @@ impl<'a> Rounds<'a> {
     ///
     /// If the node is unresponsive, the node that proved alive is tried next. That may be a node
     /// that has already given an imperfect response.
-    async fn given_up(&mut self, until: Instant) {
+    async fn until_attempt_ends(&mut self, until: Instant) {
         let (asked, others) = self.nodes.split_at(self.asked);
         let Some(node) = asked.last() else { return sleep_until(until).await };
         let others: Vec<_> = others.iter().copied().chain(self.answered).collect();
@@ -132,7 +132,7 @@ impl<'a> Rounds<'a> {
     /// # Errors
     ///
     /// Fails if no node implements the call.
-    fn note_older(&mut self, status: &Status) -> Result<(), ClientError> {
+    fn mark_older_release(&mut self, status: &Status) -> Result<(), ClientError> {
         self.asked -= 1;
         self.nodes.remove(self.asked);
         self.named -= usize::from(self.client.is_named(self.endpoint));
@@ -153,7 +153,7 @@ impl<'a> Rounds<'a> {
         (self.asked, self.answered) = (0, None);
         let too_early = take(&mut self.too_early);
         let is_too_early = too_early > 0 && too_early >= self.named;
-        if is_too_early && self.begun.elapsed() >= TOO_EARLY {
+        if is_too_early && self.begun.elapsed() >= RETRY_LATER_TIMEOUT {
             return Err(ClientError::NotYet { last: self.heard.words() });
         }
         if Instant::now() < self.until {
@@ -165,8 +165,8 @@ impl<'a> Rounds<'a> {
 }
 
 /// The retry state of a read.
-pub(super) struct Reading<'a> {
-    rounds: Rounds<'a>,
+pub(super) struct ReadRetry<'a> {
+    rounds: RetryRounds<'a>,
     /// Time at which the current node was tried.
     begun: Instant,
     /// Whether any node has responded in this round.
@@ -181,10 +181,10 @@ pub(super) struct Reading<'a> {
     others_until: Option<Instant>,
 }
 
-impl<'a> Reading<'a> {
+impl<'a> ReadRetry<'a> {
     pub fn new(client: &'a Client) -> Self {
         Self {
-            rounds: Rounds::new(client),
+            rounds: RetryRounds::new(client),
             begun: Instant::now(),
             is_answered: false,
             refused: None,
@@ -221,19 +221,23 @@ impl<'a> Reading<'a> {
     }
 
     /// Records a response that another node may improve on.
-    pub fn note_answer(&mut self, worth: &Worth) {
+    pub fn note_answer(&mut self, worth: &ResponseQuality) {
         self.is_answered = true;
         // A stale response justifies a short wait for cached nodes; an incomplete one does not.
-        self.limit_others(if matches!(worth, Worth::Stale) { OBJECTION } else { Duration::ZERO });
-        if matches!(worth, Worth::Incomplete) {
+        self.limit_cached_nodes(if matches!(worth, ResponseQuality::Stale) {
+            BETTER_RESPONSE_TIMEOUT
+        } else {
+            Duration::ZERO
+        });
+        if matches!(worth, ResponseQuality::Incomplete) {
             self.refused = None;
-            let patience = self.begun.elapsed().max(OBJECTION);
+            let patience = self.begun.elapsed().max(BETTER_RESPONSE_TIMEOUT);
             self.objection = self.objection.or(Some(Instant::now() + patience));
         }
     }
 
     /// Limits the time left for cached nodes, unless the current node is itself cached.
-    fn limit_others(&mut self, left: Duration) {
+    fn limit_cached_nodes(&mut self, left: Duration) {
         if self.rounds.client.is_named(self.rounds.endpoint) {
             let until = Instant::now() + left;
             self.others_until = Some(self.others_until.map_or(until, |limit| limit.min(until)));
@@ -256,7 +260,7 @@ impl<'a> Reading<'a> {
             return Ok(());
         }
         if status.code() == Code::Unimplemented {
-            self.rounds.note_older(status)?;
+            self.rounds.mark_older_release(status)?;
             self.unimplemented = Some(failed(status));
             return Ok(());
         }
@@ -271,8 +275,8 @@ impl<'a> Reading<'a> {
         match failed(status) {
             error @ (ClientError::NotFound { .. } | ClientError::NotPermitted { .. }) => {
                 self.refused = Some(error);
-                self.limit_others(Duration::ZERO);
-                self.objection = Some(Instant::now() + OBJECTION);
+                self.limit_cached_nodes(Duration::ZERO);
+                self.objection = Some(Instant::now() + BETTER_RESPONSE_TIMEOUT);
                 Ok(())
             }
             error => Err(error),
@@ -292,23 +296,23 @@ impl<'a> Reading<'a> {
         }
         // Some callers can fall back if the call is unimplemented. Report that promptly, and also
         // at the deadline.
-        let is_over = again.is_err() || self.rounds.begun.elapsed() >= OBJECTION;
+        let is_over = again.is_err() || self.rounds.begun.elapsed() >= BETTER_RESPONSE_TIMEOUT;
         self.unimplemented.take_if(|_| is_over).map_or(again, Err)
     }
 }
 
 /// The retry state of a command.
-pub(super) struct Sending<'a> {
-    rounds: Rounds<'a>,
+pub(super) struct CommandRetry<'a> {
+    rounds: RetryRounds<'a>,
     /// Whether the command may be in the log, judging by the responses so far.
     may_be_done: bool,
     /// Number of nodes in this round that could not be connected to.
     down: usize,
 }
 
-impl<'a> Sending<'a> {
+impl<'a> CommandRetry<'a> {
     pub fn new(client: &'a Client) -> Self {
-        Self { rounds: Rounds::new(client), may_be_done: false, down: 0 }
+        Self { rounds: RetryRounds::new(client), may_be_done: false, down: 0 }
     }
 
     /// Returns the next node to try and the deadline for its response, or `None` at the end of the
@@ -337,17 +341,17 @@ impl<'a> Sending<'a> {
             Ok(Outcome::Known(known)) => {
                 self.rounds.note_answer();
                 return Some(match known {
-                    Err(error) => Err(self.rounds.client.with_clocks(error).await),
+                    Err(error) => Err(self.rounds.client.add_clock_offset(error).await),
                     done => done,
                 });
             }
             Ok(Outcome::Open { may_be_done, why }) => (may_be_done, why),
             Err(status) if is_elsewhere(&status) => {
                 self.down += usize::from(was_not_sent(&status));
-                (may_be_begun(&status), words(&status))
+                (may_have_started(&status), words(&status))
             }
             Err(status) if status.code() == Code::Unimplemented => {
-                let error = self.rounds.note_older(&status).err()?;
+                let error = self.rounds.mark_older_release(&status).err()?;
                 // A node may have applied the command before it was downgraded.
                 return Some(Err(match self.may_be_done {
                     true => ClientError::Unknown { last: words(&status) },
@@ -376,7 +380,9 @@ impl<'a> Sending<'a> {
             self.rounds.too_early += down;
         }
         self.rounds.begin_again().await.map_err(|error| match error {
-            ClientError::Unavailable { within, last } => too_late(self.may_be_done, within, last),
+            ClientError::Unavailable { within, last } => {
+                timeout_error(self.may_be_done, within, last)
+            }
             error => error,
         })
     }

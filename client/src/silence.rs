@@ -32,9 +32,9 @@ use super::slow;
 /// Time to wait for a call's response before probing the node.
 pub(super) const PATIENCE: Duration = Duration::from_millis(200);
 /// Time to wait for the probe before probing the other nodes.
-const SAYS_WITHIN: Duration = Duration::from_millis(200);
+const PROBE_TIMEOUT: Duration = Duration::from_millis(200);
 /// Interval between probes of a live node.
-const AGAIN_AFTER: Duration = Duration::from_millis(500);
+const PROBE_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Completes when the given node is unresponsive and one of `others` is alive, and returns that
 /// node's index in `others`.
@@ -50,7 +50,9 @@ pub async fn until_silent(
         None => node.clone(),
         Some(other) => others[other].1.clone(),
     };
-    let other = first_other(patience, others.len(), |place| is_there(node_at(place))).await;
+    let other =
+        first_responsive_alternative(patience, others.len(), |place| is_there(node_at(place)))
+            .await;
     slow::silent(endpoint);
     other
 }
@@ -67,7 +69,7 @@ async fn is_there(node: Channel) {
 
 /// Implements `until_silent`. `is_there` probes a node by index: 0 is the node that has the call,
 /// followed by the others.
-async fn first_other<F: Future<Output = ()>>(
+async fn first_responsive_alternative<F: Future<Output = ()>>(
     patience: Duration,
     others: usize,
     is_there: impl Fn(usize) -> F,
@@ -78,9 +80,9 @@ async fn first_other<F: Future<Output = ()>>(
     let mut pause = patience;
     loop {
         sleep(pause).await;
-        pause = AGAIN_AFTER;
+        pause = PROBE_INTERVAL;
         let mut own = pin!(is_there(0));
-        if timeout(SAYS_WITHIN, &mut own).await.is_ok() {
+        if timeout(PROBE_TIMEOUT, &mut own).await.is_ok() {
             continue;
         }
         let place = |place: usize| {
@@ -118,7 +120,7 @@ mod tests {
                 _ => pending().await,
             }
         };
-        assert_eq!(first_other(PATIENCE, 3, is_there).await, 2);
+        assert_eq!(first_responsive_alternative(PATIENCE, 3, is_there).await, 2);
         assert!(begun.elapsed() < Duration::from_millis(500), "{:?}", begun.elapsed());
     }
 
@@ -131,21 +133,27 @@ mod tests {
                 pending::<()>().await;
             }
         };
-        assert_eq!(first_other(PATIENCE, 1, is_there).await, 0);
+        assert_eq!(first_responsive_alternative(PATIENCE, 1, is_there).await, 0);
         assert!(begun.elapsed() < PATIENCE + Duration::from_secs(1), "{:?}", begun.elapsed());
     }
 
     #[tokio::test(start_paused = true)]
     async fn busy_node_keeps_its_call() {
         let is_there = |place| async move { assert_eq!(place, 0, "nobody else is troubled") };
-        assert!(timeout(MINUTE, first_other(PATIENCE, 3, is_there)).await.is_err());
+        assert!(
+            timeout(MINUTE, first_responsive_alternative(PATIENCE, 3, is_there)).await.is_err()
+        );
         // Over a slow link all probes are slow, and the current node was probed first.
         let is_far = |_| sleep(Duration::from_millis(900));
-        assert!(timeout(MINUTE, first_other(PATIENCE, 3, is_far)).await.is_err());
+        assert!(timeout(MINUTE, first_responsive_alternative(PATIENCE, 3, is_far)).await.is_err());
     }
 
     #[tokio::test(start_paused = true)]
     async fn last_node_keeps_its_call() {
-        assert!(timeout(MINUTE, first_other(PATIENCE, 0, |_| pending())).await.is_err());
+        assert!(
+            timeout(MINUTE, first_responsive_alternative(PATIENCE, 0, |_| pending()))
+                .await
+                .is_err()
+        );
     }
 }

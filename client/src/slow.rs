@@ -12,30 +12,30 @@ use tokio::time::Instant;
 use tonic::transport::Channel;
 
 /// A call that fails after this long marks its node as slow.
-const SLOW_AFTER: Duration = Duration::from_secs(1);
+const SLOW_THRESHOLD: Duration = Duration::from_secs(1);
 /// Time after which one call tries a slow node first again.
-const AGAIN_AFTER: Duration = Duration::from_secs(15);
+const SLOW_RETRY_DELAY: Duration = Duration::from_secs(15);
 
 /// Maps each slow node's address to the time until which it is tried last.
-static SLOW: Mutex<BTreeMap<String, Instant>> = Mutex::new(BTreeMap::new());
+static SLOW_NODES: Mutex<BTreeMap<String, Instant>> = Mutex::new(BTreeMap::new());
 
 fn slow() -> MutexGuard<'static, BTreeMap<String, Instant>> {
     // The map is consistent after every statement, so poisoning is harmless.
-    SLOW.lock().unwrap_or_else(PoisonError::into_inner)
+    SLOW_NODES.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// Records the duration and outcome of a call to a node.
 pub(super) fn note(endpoint: &str, took: Duration, has_answered: bool) {
     if has_answered {
         slow().remove(endpoint);
-    } else if took >= SLOW_AFTER {
+    } else if took >= SLOW_THRESHOLD {
         silent(endpoint);
     }
 }
 
 /// Marks a node as slow.
 pub(super) fn silent(endpoint: &str) {
-    slow().insert(endpoint.to_owned(), Instant::now() + AGAIN_AFTER);
+    slow().insert(endpoint.to_owned(), Instant::now() + SLOW_RETRY_DELAY);
 }
 
 /// Returns the nodes in the order in which a call should try them, with slow nodes last.
@@ -49,7 +49,7 @@ pub(super) fn in_order<'a>(
             Some(until) if *until > now => last.push(node),
             // Let only this call try the node until it has responded.
             Some(until) => {
-                *until = now + AGAIN_AFTER;
+                *until = now + SLOW_RETRY_DELAY;
                 first.push(node);
             }
             None => first.push(node),

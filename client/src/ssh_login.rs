@@ -35,7 +35,7 @@ type BoxError = Box<dyn std::error::Error + Send + Sync>;
 /// that knew it restarted.
 #[derive(Debug, thiserror::Error)]
 #[error("{0}")]
-pub(super) struct SessionOver(String);
+pub(super) struct SessionEnded(String);
 
 /// The session of a user who logged in over SSH. `Debug` redacts the secret.
 #[derive(Clone)]
@@ -156,7 +156,7 @@ impl Visit {
     /// Ends the session. Blocks briefly if the local node is unresponsive. A session that cannot be
     /// ended expires on its own.
     pub fn leave(&self) {
-        self.leave_elsewhere();
+        self.end_session_remotely();
         // The node ends the session when the held connection closes, which is about to happen. A
         // second sign-out would be rejected and audited. If the node has restarted, the connection
         // is already closed.
@@ -174,7 +174,7 @@ impl Visit {
     }
 
     /// Authenticates a new connection with the session secret.
-    async fn greet<S>(&self, mut stream: S) -> Result<TokioIo<S>, BoxError>
+    async fn authenticate_connection<S>(&self, mut stream: S) -> Result<TokioIo<S>, BoxError>
     where
         S: AsyncRead + AsyncWrite + Unpin,
     {
@@ -191,7 +191,7 @@ impl Visit {
         let answer = String::from_utf8_lossy(&answer);
         match answer.split_once(' ') {
             None if answer == "ok" => Ok(TokioIo::new(stream)),
-            Some(("over", why)) => Err(SessionOver(why.to_owned()).into()),
+            Some(("over", why)) => Err(SessionEnded(why.to_owned()).into()),
             Some((_, why)) => Err(why.into()),
             None => Err("the node on this machine ended the conversation".into()),
         }
@@ -210,7 +210,9 @@ impl Service<Uri> for Visit {
 
     fn call(&mut self, _: Uri) -> Self::Future {
         let visit = self.clone();
-        Box::pin(async move { visit.greet(UnixStream::connect(&visit.socket).await?).await })
+        Box::pin(async move {
+            visit.authenticate_connection(UnixStream::connect(&visit.socket).await?).await
+        })
     }
 }
 

@@ -108,7 +108,7 @@ async fn not_found_is_reported_promptly_despite_unresponsive_nodes() {
     };
     let refused = client().read(missing).await.expect_err("nobody knows it");
     assert!(matches!(refused, ClientError::NotFound { .. }), "{refused}");
-    assert_eq!(begun.elapsed().as_secs(), OBJECTION.as_secs());
+    assert_eq!(begun.elapsed().as_secs(), BETTER_RESPONSE_TIMEOUT.as_secs());
 }
 
 #[tokio::test(start_paused = true)]
@@ -121,7 +121,7 @@ async fn read_is_retried_only_briefly_if_no_node_is_ready() {
     let begun = Instant::now();
     let refused = client().read(|_| async { Err::<Response<()>, _>(missing()) }).await;
     assert!(matches!(refused, Err(ClientError::NotYet { .. })), "{refused:?}");
-    assert_eq!(begun.elapsed().as_secs(), TOO_EARLY.as_secs());
+    assert_eq!(begun.elapsed().as_secs(), RETRY_LATER_TIMEOUT.as_secs());
 
     // One node is restarting and has the records.
     let (asked, begun) = (Cell::new(0), Instant::now());
@@ -129,7 +129,7 @@ async fn read_is_retried_only_briefly_if_no_node_is_ready() {
         let is_third = asked.replace(asked.get() + 1) % 3 == 2;
         async move {
             match is_third {
-                true if begun.elapsed() > 2 * TOO_EARLY => Ok(Response::new("found")),
+                true if begun.elapsed() > 2 * RETRY_LATER_TIMEOUT => Ok(Response::new("found")),
                 true => Err(Status::unavailable("it starts")),
                 false => Err(missing()),
             }
@@ -165,7 +165,7 @@ async fn incomplete_response_is_briefly_retried_on_other_nodes() {
     };
     let answer = client().read_fresh(others_are_silent).await.expect("an answer");
     assert!(answer.incomplete);
-    assert_eq!(begun.elapsed().as_secs(), OBJECTION.as_secs());
+    assert_eq!(begun.elapsed().as_secs(), BETTER_RESPONSE_TIMEOUT.as_secs());
 }
 
 #[tokio::test(start_paused = true)]
@@ -187,7 +187,7 @@ async fn deferred_command_is_retried_briefly_unless_possibly_applied() {
     let begun = Instant::now();
     let error = client().command(|_| async { Ok(not_yet()) }).await.expect_err("nobody does it");
     assert!(matches!(error, ClientError::NotYet { .. }), "{error}");
-    assert_eq!(begun.elapsed().as_secs(), TOO_EARLY.as_secs());
+    assert_eq!(begun.elapsed().as_secs(), RETRY_LATER_TIMEOUT.as_secs());
 
     let begun = Instant::now();
     let error = client().command(after_a_break(|| Ok(not_yet()))).await.expect_err("nobody knows");
@@ -206,7 +206,7 @@ async fn deferred_command_does_not_wait_for_down_node() {
     let begun = Instant::now();
     let error = client().command(second_is_down).await.expect_err("nobody does it");
     assert!(matches!(error, ClientError::NotYet { .. }), "{error}");
-    assert_eq!(begun.elapsed().as_secs(), TOO_EARLY.as_secs());
+    assert_eq!(begun.elapsed().as_secs(), RETRY_LATER_TIMEOUT.as_secs());
 }
 
 /// Returns the response of a node that lacks records needed by the command.
@@ -285,10 +285,10 @@ async fn unimplemented_is_reported_promptly() {
     };
     let error = client().read(others_are_gone).await.expect_err("nobody knows it");
     assert!(is_unimplemented(&error), "{error}");
-    assert_eq!(begun.elapsed().as_secs(), OBJECTION.as_secs());
+    assert_eq!(begun.elapsed().as_secs(), BETTER_RESPONSE_TIMEOUT.as_secs());
 
     asked.set(0);
-    let hasty = client().within(OBJECTION / 2);
+    let hasty = client().within(BETTER_RESPONSE_TIMEOUT / 2);
     let error = hasty.read(others_are_gone).await.expect_err("nobody knows it");
     assert!(is_unimplemented(&error), "{error}");
 }

@@ -148,7 +148,8 @@ impl Connector {
         if let Err(error) = &credential.get().config {
             return Err(unusable(error));
         }
-        let server_name = identity.any_node().try_into().map_err(|error| unusable(&error))?;
+        let server_name =
+            identity.shared_node_name().try_into().map_err(|error| unusable(&error))?;
         let mut tcp = HttpConnector::new();
         tcp.set_nodelay(true);
         tcp.set_connect_timeout(Some(CONNECT_TIMEOUT));

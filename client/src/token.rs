@@ -14,7 +14,7 @@ use super::Identity;
 /// Prefix of a token: its kind and version.
 const PREFIX: &str = "qcj2.";
 /// Length of the trailing checksum.
-const CHECK_BYTES: usize = 4;
+const CHECKSUM_BYTES: usize = 4;
 /// Maximum number of addresses in a token.
 pub const ADDRESSES_MAX: usize = 5;
 
@@ -63,7 +63,7 @@ impl Secret {
         };
         let mut bytes = token.encode_to_vec();
         let check = digest(&SHA256, &bytes);
-        bytes.extend(&check.as_ref()[..CHECK_BYTES]);
+        bytes.extend(&check.as_ref()[..CHECKSUM_BYTES]);
         format!("{PREFIX}{}", BASE64URL_NOPAD.encode(&bytes))
     }
 }

@@ -50,7 +50,7 @@ impl Watch {
         after: Option<api::Token>,
         kinds: &[Kind],
     ) -> Result<Self, ClientError> {
-        Self::begin(channel, Request::new(asked(after, kinds))).await
+        Self::begin(channel, Request::new(build_watch_request(after, kinds))).await
     }
 
     /// Like [`open`](Self::open), on behalf of the owner of an API key or session.
@@ -60,7 +60,7 @@ impl Watch {
         after: Option<api::Token>,
         kinds: &[Kind],
     ) -> Result<Self, ClientError> {
-        let request = owner.into().request(asked(after, kinds));
+        let request = owner.into().request(build_watch_request(after, kinds));
         Self::begin(channel, request).await
     }
 
@@ -125,7 +125,7 @@ impl Watch {
     }
 }
 
-fn asked(after: Option<api::Token>, kinds: &[Kind]) -> api::WatchRequest {
+fn build_watch_request(after: Option<api::Token>, kinds: &[Kind]) -> api::WatchRequest {
     let kinds = kinds.iter().map(|kind| i32::from(*kind)).collect();
     api::WatchRequest { after, filter: Some(Filter { kinds }) }
 }

@@ -13,7 +13,7 @@ use tokio::time::{Instant, sleep};
 use crate::http::TlsFiles;
 
 /// The first pause after a start, a reload or a failed renewal. Each further pause doubles.
-const FIRST_PAUSE: Duration = Duration::from_secs(1);
+const INITIAL_DELAY: Duration = Duration::from_secs(1);
 /// The interval between HTTPS reports.
 const REPORT_INTERVAL: Duration = Duration::from_secs(60);
 /// The interval between renewal requests. The cluster decides whether a renewal is due.
@@ -29,7 +29,7 @@ pub(crate) struct CertificateUpkeep {
 impl CertificateUpkeep {
     /// Runs until it is dropped.
     pub async fn run(mut self, mut hangup: Signal) {
-        let (mut pause, mut retry, mut renew_at) = (FIRST_PAUSE, FIRST_PAUSE, Instant::now());
+        let (mut pause, mut retry, mut renew_at) = (INITIAL_DELAY, INITIAL_DELAY, Instant::now());
         let mut https_expires_ms = None;
         loop {
             // Other tasks discover nodes. An invalid address among them leaves the client as it is.
@@ -48,7 +48,7 @@ impl CertificateUpkeep {
                 () = sleep(pause) => pause = (2 * pause).min(REPORT_INTERVAL),
                 Some(()) = hangup.recv() => {
                     self.reload();
-                    (pause, retry, renew_at) = (FIRST_PAUSE, FIRST_PAUSE, Instant::now());
+                    (pause, retry, renew_at) = (INITIAL_DELAY, INITIAL_DELAY, Instant::now());
                 }
             }
         }

@@ -136,34 +136,34 @@ struct Written {
     identity: PathBuf,
     site: String,
     source: Option<IpAddr>,
-    asterisk: Option<WrittenAsterisk>,
+    asterisk: Option<AsteriskToml>,
     http: Option<http::Written>,
-    pages: Option<http::WrittenPages>,
+    pages: Option<http::RawPagesConfig>,
     #[serde(default)]
     numbers: NumberPlan,
     #[serde(default)]
-    phones: WrittenPhones,
+    phones: PhonesToml,
     #[serde(default)]
-    waiting: WrittenWaiting,
+    waiting: WaitingToml,
     #[serde(default)]
-    recordings: WrittenRecordings,
+    recordings: RecordingsToml,
     #[serde(default)]
     queues: BTreeMap<String, String>,
     #[serde(default)]
     breaks: BTreeMap<String, String>,
     #[serde(default)]
-    lookups: WrittenLookups,
+    lookups: LookupsToml,
 }
 
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct WrittenLookups {
+struct LookupsToml {
     secret: Option<String>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct WrittenAsterisk {
+struct AsteriskToml {
     #[serde(default = "asterisk_url")]
     url: String,
     #[serde(default = "application")]
@@ -186,7 +186,7 @@ fn application() -> String {
 
 #[derive(Default, Deserialize, PartialEq)]
 #[serde(deny_unknown_fields)]
-struct WrittenPhones {
+struct PhonesToml {
     #[serde(default)]
     sites: BTreeMap<String, String>,
     outside: Option<String>,
@@ -199,7 +199,7 @@ struct WrittenPhones {
 
 #[derive(Default, Deserialize, PartialEq)]
 #[serde(deny_unknown_fields)]
-struct WrittenWaiting {
+struct WaitingToml {
     #[serde(default)]
     music: String,
     announce_every: Option<Span>,
@@ -210,14 +210,14 @@ struct WrittenWaiting {
 
 #[derive(Deserialize, PartialEq)]
 #[serde(deny_unknown_fields, default)]
-struct WrittenRecordings {
+struct RecordingsToml {
     folder: PathBuf,
     copy_to: Option<PathBuf>,
     record_key: String,
     pause_key: String,
 }
 
-impl Default for WrittenRecordings {
+impl Default for RecordingsToml {
     fn default() -> Self {
         Self {
             folder: PathBuf::from("/var/spool/asterisk/recording"),
@@ -228,7 +228,7 @@ impl Default for WrittenRecordings {
     }
 }
 
-impl WrittenRecordings {
+impl RecordingsToml {
     fn check(self, folder: &Path) -> Result<Recordings, String> {
         let Self { folder: own, copy_to, record_key, pause_key } = self;
         for (name, keys) in [("record_key", &record_key), ("pause_key", &pause_key)] {
@@ -375,9 +375,9 @@ impl Written {
             Label::new(reason).map_err(|error| format!("`breaks.{keys}`: {error}"))?;
         }
         let connector_tables = [
-            ("[phones]", self.phones != WrittenPhones::default()),
-            ("[waiting]", self.waiting != WrittenWaiting::default()),
-            ("[recordings]", self.recordings != WrittenRecordings::default()),
+            ("[phones]", self.phones != PhonesToml::default()),
+            ("[waiting]", self.waiting != WaitingToml::default()),
+            ("[recordings]", self.recordings != RecordingsToml::default()),
             ("[queues]", !self.queues.is_empty()),
             ("[breaks]", !self.breaks.is_empty()),
         ];
@@ -392,7 +392,7 @@ impl Written {
 
     /// Validates the connector's settings.
     fn check(self, folder: &Path, site: SiteId, asterisk: Login) -> Result<Config, String> {
-        let WrittenPhones { sites, outside, caller_id, ring_for, ring_customers_for, .. } =
+        let PhonesToml { sites, outside, caller_id, ring_for, ring_customers_for, .. } =
             self.phones;
         for (site, template) in &sites {
             if !template.contains("{phone}") {
@@ -404,7 +404,7 @@ impl Written {
         if outside.as_ref().is_some_and(|template| !template.contains("{number}")) {
             return Err("`phones.outside` needs {number}, as in PJSIP/{number}@trunk".to_owned());
         }
-        let WrittenWaiting { music, announce_every, callback_key, callback_sound, patience } =
+        let WaitingToml { music, announce_every, callback_key, callback_sound, patience } =
             self.waiting;
         if callback_key.as_ref().is_some_and(|key| key.len() != 1 || !key.chars().all(is_key)) {
             return Err("`waiting.callback_key` is one key of a phone: 0-9, * or #".to_owned());
@@ -440,7 +440,7 @@ impl Written {
     }
 }
 
-impl WrittenAsterisk {
+impl AsteriskToml {
     fn login(self, password: String) -> Result<Login, String> {
         let Some(rest) = self.url.strip_prefix("http://") else {
             let words = "`asterisk.url` begins with http://: the connector stands beside its Asterisk, and what they \

@@ -43,26 +43,26 @@ use crate::ari::cause::NORMAL;
 use crate::call::{Act, Alarm, Asked, Call, Shared};
 use crate::config::Config;
 use crate::error::GatewayError;
-use crate::island::Sides;
+use crate::island::SharedSide;
 use crate::recordings::Archive;
 
-use asterisk::{Asterisk, ENDED_AFTER, Reach};
-use errands::Errands;
+use asterisk::{Asterisk, EXITED_TIMEOUT, Reach};
+use errands::BackgroundRequests;
 use far::Ended;
 use look_up::NewCallers;
 use nodes::Access;
 use open_lines::OpenLines;
-use owners::{Owners, Unowned};
+use owners::{ChannelOwners, UnownedChannels};
 use phones::Phones;
 use reconciliation::Reconciliation;
 use streams::Streams;
 use transfers::Transfers;
 
 /// Interval at which the connector reconciles its calls with Asterisk's channels.
-const RECONCILED_EVERY: Duration = Duration::from_secs(60);
+const RECONCILE_INTERVAL: Duration = Duration::from_secs(60);
 /// Time allowed for Asterisk to finish writing a recording. The next review replaces a truncated
 /// copy.
-const WRITTEN_AFTER: Duration = Duration::from_secs(2);
+const RECORDING_WRITE_DELAY: Duration = Duration::from_secs(2);
 
 /// A scheduled action.
 enum Due {
@@ -76,21 +76,21 @@ enum Due {
     /// Close the cluster streams, so that callers who cannot be bridged are not offered.
     Leave,
     /// Check a phone's call outside the connector once it has lasted a moment.
-    Lasts(String),
+    CheckOtherCall(String),
     /// Check a customer's channel shortly after its call handed it off.
     Stays(String),
     /// Allow a phone to retry a rejected transfer, or discard the state of its ended channel.
-    MayPassOn(String),
+    AllowTransferRetry(String),
     /// Stop waiting for a phone's second call to end.
-    SecondIsOver(String),
+    SecondCallTimeout(String),
     /// Deliver the end of an agent's channel that was not part of a transfer to its call.
-    TellEnd(String),
+    DeliverChannelEnd(String),
     /// Check a conversation hosted by another site, whose channel to a local phone has ended.
-    FarIsOver(Ended),
+    CheckRemoteCall(Ended),
     /// Hang up a channel to another site whose local phone did not wait for its transfer.
     NeedsAgent(String),
     /// Look for held customers whose agent's phone or trunk has been offline since this instant.
-    StaysOffline(String, Instant),
+    CheckOfflineEndpoint(String, Instant),
     /// Release the agents after Asterisk has exited.
     FreeAgents,
     /// Review the recording files.
@@ -104,7 +104,7 @@ enum Due {
 /// The connector between one Asterisk and the cluster.
 pub struct Connector {
     shared: Arc<Shared>,
-    sides: Sides,
+    sides: SharedSide,
     cluster: Arc<Access>,
     streams: Streams,
     asterisk: Asterisk,
@@ -112,15 +112,15 @@ pub struct Connector {
     new_callers: NewCallers,
     /// Calls by contact id.
     calls: BTreeMap<String, Call>,
-    owners: Owners,
+    owners: ChannelOwners,
     /// Maps each consultation to its customer's contact.
     questions: HashMap<String, String>,
-    unowned: Unowned,
+    unowned: UnownedChannels,
     phones: Phones,
     open_lines: OpenLines,
     transfers: Transfers,
     archive: Archive,
-    errands: Errands,
+    errands: BackgroundRequests,
     timeline: Timeline<Due>,
 }
 
@@ -130,11 +130,11 @@ impl Connector {
     pub(crate) async fn start(
         config: Config,
         identity: Arc<Identity>,
-        mut sides: Sides,
+        mut sides: SharedSide,
     ) -> Result<Self, GatewayError> {
         let side = sides.now.borrow_and_update().clone();
         let cluster = Access::find(identity, config.site.as_str(), side).await?;
-        let errands = Errands::default();
+        let errands = BackgroundRequests::default();
         let begun = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
         let begun = u32::try_from(begun.as_secs()).unwrap_or(u32::MAX / 2);
         let mut timeline = Timeline::default();
@@ -145,9 +145,9 @@ impl Connector {
             reconciliation: Reconciliation::default(),
             new_callers: NewCallers::new(&config),
             calls: BTreeMap::new(),
-            owners: Owners::default(),
+            owners: ChannelOwners::default(),
             questions: HashMap::new(),
-            unowned: Unowned::default(),
+            unowned: UnownedChannels::default(),
             phones: Phones::new(cluster.endpoints.clone(), &sides),
             open_lines: OpenLines::default(),
             transfers: Transfers::default(),
@@ -165,16 +165,16 @@ impl Connector {
         let mut stop = pin!(stop);
         loop {
             tokio::select! {
-                heard = self.asterisk.link.next() => self.handle_asterisk(heard)?,
+                heard = self.asterisk.link.next() => self.on_asterisk_message(heard)?,
                 // The first stream claims the recovered calls, so reconciliation must finish first.
-                news = self.streams.current.next(), if self.reconciliation.is_known() => self.handle_cluster(news),
-                news = next_of(&mut self.streams.successor), if self.reconciliation.is_known() => self.handle_successor(news),
+                news = self.streams.current.next(), if self.reconciliation.is_known() => self.on_cluster_event(news),
+                news = next_ingress_event(&mut self.streams.successor), if self.reconciliation.is_known() => self.on_successor_event(news),
                 Ok(()) = self.sides.now.changed() => self.go_over(),
-                Some(done) = self.errands.done.recv() => self.errand_done(done),
-                Some(news) = self.phones.agent_news.recv() => self.handle_phone_agents(news),
+                Some(done) = self.errands.done.recv() => self.on_request_done(done),
+                Some(news) = self.phones.agent_news.recv() => self.on_phone_agent_event(news),
                 () = self.timeline.wait() => {
                     if let Some(due) = self.timeline.due(Instant::now()) {
-                        self.handle_due(due);
+                        self.on_deadline(due);
                     }
                 }
                 () = &mut stop => return Ok(()),
@@ -200,7 +200,7 @@ impl Connector {
     }
 
     /// Returns the call that owns a channel.
-    fn call_of(&self, line: &str) -> Option<&Call> {
+    fn call_for_channel(&self, line: &str) -> Option<&Call> {
         self.owners.get(line).and_then(|contact| self.calls.get(contact))
     }
 
@@ -223,8 +223,8 @@ impl Connector {
         match &act {
             Act::Ask(request, _) => tracing::debug!(contact, asks = request.words()),
             // Keep customer data out of the log.
-            Act::Tell(Command::Enqueue(new)) => tracing::debug!(contact, enters = new.queue),
-            Act::Tell(command) => tracing::debug!(contact, tells = ?command),
+            Act::Submit(Command::Enqueue(new)) => tracing::debug!(contact, enters = new.queue),
+            Act::Submit(command) => tracing::debug!(contact, tells = ?command),
             Act::Work(command) => tracing::debug!(contact, works = ?command),
             _ => {}
         }
@@ -237,30 +237,30 @@ impl Connector {
                     self.asterisk.asked.insert(number, (contact.to_owned(), asked));
                 }
             }
-            Act::Tell(Command::Enqueue(new)) => self.enter(new),
-            Act::Tell(command) => self.tell(command),
+            Act::Submit(Command::Enqueue(new)) => self.enter(new),
+            Act::Submit(command) => self.tell(command),
             Act::Work(command) => self.work(contact, command),
             Act::Wake(after, alarm) => {
                 self.timeline.note(Instant::now() + after, Due::Wake(contact.to_owned(), alarm));
             }
-            Act::TellPassedOn(line) => self.tell_passed_on(line),
+            Act::NotifyTransferred(line) => self.notify_transfer_success(line),
             Act::Own(id) => self.owners.insert(id, contact),
-            Act::OwnContact(question) => {
+            Act::RouteContactEvents(question) => {
                 self.streams.current.hold(&question, None);
                 self.questions.insert(question, contact.to_owned());
             }
             Act::LookUpEstimate => self.look_up_estimate(contact),
             Act::LookUpNumber(token) => self.look_up_number(contact, token),
-            Act::LookUpAlone(token) => self.look_up_alone(contact, token),
+            Act::LookUpAgentlessHandling(token) => self.look_up_agentless_handling(contact, token),
             Act::LookUpPhoneHold(phone) => self.look_up_phone_hold(contact, phone),
-            Act::LookUpOutsider(question) => self.look_up_outsider(contact, question),
+            Act::LookUpExternalNumber(question) => self.look_up_external_number(contact, question),
             Act::Pair { bridge, lines } => {
-                lines.iter().for_each(|line| self.may_stay(line));
+                lines.iter().for_each(|line| self.schedule_channel_check(line));
                 self.unowned.pairs.add(&bridge, lines);
             }
             Act::Record(part) => self.look_up_recording(contact, part),
             Act::Recorded(name) => {
-                self.timeline.note(Instant::now() + WRITTEN_AFTER, Due::Copy(name));
+                self.timeline.note(Instant::now() + RECORDING_WRITE_DELAY, Due::Copy(name));
             }
             Act::Claim => {
                 let token = self.calls.get(contact).and_then(Call::talks_by);
@@ -273,11 +273,11 @@ impl Connector {
                 let contacts = std::iter::once(held).chain(asked).collect();
                 self.tell(Command::Reattach(Reattach { contacts }));
             }
-            Act::EnterAnew { line, arrival } => {
+            Act::Reenqueue { line, arrival } => {
                 self.forget(contact);
                 self.enters_anew(contact, line, arrival);
             }
-            Act::TalksOn => self.talks_on(contact),
+            Act::ReportPhoneInUse => self.on_untracked_conversation(contact),
             Act::Forget => self.forget(contact),
         }
     }
@@ -289,32 +289,32 @@ impl Connector {
         self.questions.retain(|_, about| about != contact);
     }
 
-    fn handle_due(&mut self, due: Due) {
+    fn on_deadline(&mut self, due: Due) {
         match due {
-            Due::Wake(contact, alarm) => self.with_call(&contact, |call| call.handle_alarm(alarm)),
+            Due::Wake(contact, alarm) => self.with_call(&contact, |call| call.on_timer(alarm)),
             Due::Reconciliation if self.reconciliation.is_due(Instant::now()) => self.reconcile(),
             Due::Reconciliation => {}
             Due::HangUp(channel) => self.ask(Request::hang_up(&channel, NORMAL)),
-            Due::MayPassOn(line) => self.transfers.forget(&line),
-            Due::SecondIsOver(second) => self.second_is_over(&second),
-            Due::TellEnd(line) => self.tell_end(&line),
-            Due::FarIsOver(ended) => self.end_far(ended),
-            Due::NeedsAgent(line) => self.needs_agent(&line),
-            Due::StaysOffline(endpoint, since) => self.stays_offline(endpoint, since),
+            Due::AllowTransferRetry(line) => self.transfers.forget(&line),
+            Due::SecondCallTimeout(second) => self.second_is_over(&second),
+            Due::DeliverChannelEnd(line) => self.deliver_withheld_end(&line),
+            Due::CheckRemoteCall(ended) => self.end_remote_call(ended),
+            Due::NeedsAgent(line) => self.hang_up_for_requeue(&line),
+            Due::CheckOfflineEndpoint(endpoint, since) => self.check_offline_holds(endpoint, since),
             Due::FreeAgents => {
                 if let Reach::Away { refused_since: Some(since) } = self.asterisk.reach
-                    && since.elapsed() >= ENDED_AFTER
+                    && since.elapsed() >= EXITED_TIMEOUT
                 {
-                    self.free_agents();
+                    self.release_agents_after_exit();
                 }
             }
             Due::Recordings => self.review_recordings(),
-            Due::CardRules => self.read_card_rules(),
+            Due::CardRules => self.refresh_crm_rules(),
             Due::Copy(name) => self.archive.copy(name),
             Due::Leave if matches!(self.asterisk.reach, Reach::Connected) => {}
             Due::Leave => self.leave(),
-            Due::Lasts(line) => self.lasts(&line),
-            Due::Stays(line) => self.renew_line(&line),
+            Due::CheckOtherCall(line) => self.lasts(&line),
+            Due::Stays(line) => self.renew_open_channel(&line),
         }
     }
 
@@ -322,13 +322,13 @@ impl Connector {
     /// streams reopen once the remaining calls are known.
     fn leave(&mut self) {
         self.streams.successor = None;
-        let streams = self.new_streams();
+        let streams = self.open_ingress_streams();
         self.streams.replace(streams);
         self.reconciliation.forget();
     }
 }
 
-async fn next_of(streams: &mut Option<Ingress>) -> IngressNews {
+async fn next_ingress_event(streams: &mut Option<Ingress>) -> IngressNews {
     match streams {
         Some(streams) => streams.next().await,
         None => std::future::pending().await,

@@ -15,15 +15,15 @@ use crate::call::QueueEstimate;
 use crate::recordings::Keep;
 
 /// Lifetime of a cached response.
-const FRESH_FOR: Duration = Duration::from_secs(10);
+const CACHE_TTL: Duration = Duration::from_secs(10);
 /// Cache lifetime for a queue that has been looked up before. Longer, since the response also holds
 /// every agent's phone.
-const KNOWN_FOR: Duration = Duration::from_secs(60);
+const KNOWN_QUEUE_TTL: Duration = Duration::from_secs(60);
 /// Cache lifetime of the list of logged-in agents, which includes their phones and may be large.
-const SEATED_FOR: Duration = Duration::from_secs(1);
+const LOGGED_IN_TTL: Duration = Duration::from_secs(1);
 /// How long a conversation goes unrecorded while the cluster does not respond. The last known rules
 /// then apply.
-const UNRECORDED_FOR: Duration = Duration::from_secs(1);
+const RECORDING_RULES_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Agents, each with their current phone.
 pub type Phones = Vec<(String, stored::Phone)>;
@@ -66,7 +66,7 @@ impl Directory {
 
     /// Returns the centre's rules, from the cache if newer than `fresh_for`.
     async fn rules(&self, fresh_for: Duration) -> Result<Rules, ClientError> {
-        if let Some((_, rules)) = self.known_rules().filter(|(at, _)| at.elapsed() < fresh_for) {
+        if let Some((_, rules)) = self.cached_rules().filter(|(at, _)| at.elapsed() < fresh_for) {
             return Ok(rules);
         }
         let rules = Arc::new(self.client.ask(api::GetRulesRequest {}).await?);
@@ -75,7 +75,7 @@ impl Directory {
         Ok(rules)
     }
 
-    fn known_rules(&self) -> Option<(Instant, Rules)> {
+    fn cached_rules(&self) -> Option<(Instant, Rules)> {
         self.rules.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
@@ -85,17 +85,17 @@ impl Directory {
             let mut queues = self.queues.lock().unwrap_or_else(PoisonError::into_inner);
             queues.insert(queue.to_owned())
         };
-        let fresh_for = if is_new { FRESH_FOR } else { KNOWN_FOR };
-        let rules = match timeout(UNRECORDED_FOR, self.rules(fresh_for)).await {
+        let fresh_for = if is_new { CACHE_TTL } else { KNOWN_QUEUE_TTL };
+        let rules = match timeout(RECORDING_RULES_TIMEOUT, self.rules(fresh_for)).await {
             Ok(Ok(rules)) => rules,
-            _ => self.known_rules()?.1,
+            _ => self.cached_rules()?.1,
         };
         rules.recordings.iter().find(|of| of.queue == queue)?.rules
     }
 
     /// Returns the retention period of recordings, by queue.
     pub async fn keep(&self) -> Result<Keep, ClientError> {
-        let rules = self.rules(FRESH_FOR).await?;
+        let rules = self.rules(CACHE_TTL).await?;
         let keep = rules.recordings.iter().filter_map(|of| {
             Some((of.queue.clone(), Duration::from_millis(of.rules.as_ref()?.keep_ms)))
         });
@@ -127,7 +127,7 @@ impl Directory {
         list: stored::ChoiceList,
         key: &str,
     ) -> Result<Vec<stored::Choice>, ClientError> {
-        let rules = self.rules(FRESH_FOR).await?;
+        let rules = self.rules(CACHE_TTL).await?;
         let choices = rules.choices.iter().filter_map(|entry| entry.config.as_ref());
         let is_meant =
             |choice: &&stored::Choice| choice.list() == list && choice.key.as_deref() == Some(key);
@@ -145,7 +145,7 @@ impl Directory {
     /// Returns the agents currently logged in at a phone.
     pub async fn agents_at(&self, phone: &str, site: &str) -> Result<Vec<String>, ClientError> {
         let mut seated = self.seated.lock().await;
-        if seated.as_ref().is_none_or(|(at, _)| at.elapsed() >= SEATED_FOR) {
+        if seated.as_ref().is_none_or(|(at, _)| at.elapsed() >= LOGGED_IN_TTL) {
             let phones = |presence| self.phones_of(presence, None, |_| true);
             let (ready, not_ready, unreachable) =
                 tokio::try_join!(phones("ready"), phones("not-ready"), phones("unreachable"))?;
@@ -176,7 +176,7 @@ impl Directory {
     /// Returns the phone's owner on the roster. An agent with no phone on the roster owns the phone
     /// named after them.
     async fn owner_of(&self, phone: &str, site: &str) -> Result<Option<String>, ClientError> {
-        let rules = self.rules(FRESH_FOR).await?;
+        let rules = self.rules(CACHE_TTL).await?;
         if let Some(owner) = owner(&rules.phones, phone, Some(site)) {
             return Ok(Some(owner));
         }
@@ -196,17 +196,17 @@ impl Directory {
         if let Some(owner) = self.owner_of(own, site).await? {
             return Ok(Some(owner));
         }
-        Ok(owner(&self.rules(FRESH_FOR).await?.phones, own, None))
+        Ok(owner(&self.rules(CACHE_TTL).await?.phones, own, None))
     }
 
     /// Returns the agent at another site's phone, provided that only one such site has a phone of
     /// this name.
-    pub async fn agent_elsewhere(
+    pub async fn remote_agent_at(
         &self,
         phone: &str,
         own: &str,
     ) -> Result<Option<String>, ClientError> {
-        let rules = self.rules(FRESH_FOR).await?;
+        let rules = self.rules(CACHE_TTL).await?;
         match other_site(&rules.phones, phone, own) {
             Some(site) => self.agent_of(phone, site).await,
             None => Ok(None),
@@ -323,7 +323,10 @@ impl Directory {
         let Some(ahead) = live.ahead else { return Ok(None) };
         let ask = api::ListQueuesRequest { linearizable: false, queue: Some(live.queue) };
         let queue = self.client.ask(ask).await?.queues.into_iter().next();
-        Ok(Some(QueueEstimate { ahead, wait: queue.and_then(|queue| wait_at(ahead, &queue)) }))
+        Ok(Some(QueueEstimate {
+            ahead,
+            wait: queue.and_then(|queue| estimated_wait(ahead, &queue)),
+        }))
     }
 
     /// Returns whether, and at which number, to dial a customer who is not on the line. If `offer`
@@ -383,7 +386,7 @@ impl Directory {
 
     /// Returns the conversations that the cluster attributes to this ingress, each with its offer
     /// token.
-    pub async fn talks_of(
+    pub async fn conversations_of(
         &self,
         ingress: &str,
         site: &str,
@@ -429,7 +432,7 @@ fn has_call(work: &[api::agent_status::AgentWork], contact: &str) -> bool {
 
 /// Returns the estimated wait with `ahead` customers in front. The cluster's estimate is for a new
 /// arrival at the back of the queue, and is scaled linearly by position.
-fn wait_at(ahead: u32, queue: &api::QueueStatus) -> Option<Duration> {
+fn estimated_wait(ahead: u32, queue: &api::QueueStatus) -> Option<Duration> {
     let last = queue.expected_queue_length_ms.or(queue.expected_head_of_line_ms)?;
     let wait = last.saturating_mul(u64::from(ahead) + 1) / (u64::from(queue.waiting) + 1);
     Some(Duration::from_millis(wait))
@@ -495,9 +498,9 @@ mod tests {
             expected_head_of_line_ms: Some(5_000),
             ..Default::default()
         };
-        assert_eq!(wait_at(0, &queue), Some(minutes(1) / 2));
-        assert_eq!(wait_at(29, &queue), Some(minutes(15)));
-        assert_eq!(wait_at(0, &api::QueueStatus::default()), None);
+        assert_eq!(estimated_wait(0, &queue), Some(minutes(1) / 2));
+        assert_eq!(estimated_wait(29, &queue), Some(minutes(15)));
+        assert_eq!(estimated_wait(0, &api::QueueStatus::default()), None);
     }
 
     #[test]

@@ -6,11 +6,11 @@ use std::collections::HashMap;
 #[derive(Debug, Default)]
 pub struct Elsewhere {
     /// By channel id.
-    lines: HashMap<String, Line>,
+    lines: HashMap<String, PhoneChannel>,
 }
 
 #[derive(Debug)]
-struct Line {
+struct PhoneChannel {
     /// The phone, or the trunk to it.
     phone: String,
     /// The agent on this channel, if the cluster was notified by agent name.
@@ -30,12 +30,13 @@ impl Elsewhere {
             return false;
         }
         let phone = phone.to_owned();
-        let line = Line { phone, agent: None, is_told: false, rings: false, listens: false };
+        let line =
+            PhoneChannel { phone, agent: None, is_told: false, rings: false, listens: false };
         self.lines.insert(channel.to_owned(), line).is_none()
     }
 
     /// Records whether a channel is only ringing.
-    pub fn note_ringing(&mut self, channel: &str, rings: bool) {
+    pub fn set_ringing(&mut self, channel: &str, rings: bool) {
         if let Some(line) = self.lines.get_mut(channel) {
             line.rings = rings;
         }
@@ -49,7 +50,7 @@ impl Elsewhere {
     }
 
     /// Marks a channel as used for monitoring or playback.
-    pub fn note_listener(&mut self, channel: &str) {
+    pub fn mark_listener(&mut self, channel: &str) {
         if let Some(line) = self.lines.get_mut(channel) {
             line.listens = true;
         }
@@ -78,7 +79,7 @@ impl Elsewhere {
 
     /// Returns the phone that is in a call on this channel, or `None` if the channel is too new or
     /// only ringing.
-    pub fn engaged_by(&self, channel: &str) -> Option<&str> {
+    pub fn busy_phone_on(&self, channel: &str) -> Option<&str> {
         let line = self.lines.get(channel).filter(|line| line.is_told && !line.rings)?;
         Some(&line.phone)
     }
@@ -86,7 +87,7 @@ impl Elsewhere {
     /// Removes a channel that has ended or is the connector's own. Returns the phone if it is no
     /// longer busy.
     pub fn over(&mut self, channel: &str) -> Option<String> {
-        let Line { phone, is_told, .. } = self.lines.remove(channel)?;
+        let PhoneChannel { phone, is_told, .. } = self.lines.remove(channel)?;
         (is_told && !self.is_busy(&phone)).then_some(phone)
     }
 
@@ -143,15 +144,15 @@ mod tests {
     fn ringing_channel_does_not_count_as_call() {
         let mut elsewhere = Elsewhere::default();
         elsewhere.see("1", "anna");
-        assert_eq!(elsewhere.engaged_by("1"), None, "it may be a duty key");
-        elsewhere.note_ringing("1", true);
+        assert_eq!(elsewhere.busy_phone_on("1"), None, "it may be a duty key");
+        elsewhere.set_ringing("1", true);
         elsewhere.lasts("1");
-        assert_eq!(elsewhere.engaged_by("1"), None);
+        assert_eq!(elsewhere.busy_phone_on("1"), None);
         assert_eq!(elsewhere.ringing("anna").collect::<Vec<_>>(), ["1"]);
         assert_eq!(elsewhere.ringing("lena").next(), None);
-        elsewhere.note_ringing("1", false);
+        elsewhere.set_ringing("1", false);
         assert_eq!(elsewhere.ringing("anna").next(), None);
-        assert_eq!(elsewhere.engaged_by("1"), Some("anna"));
+        assert_eq!(elsewhere.busy_phone_on("1"), Some("anna"));
     }
 
     #[test]

@@ -14,16 +14,16 @@ use tokio::sync::watch;
 use tokio::time::{Instant, MissedTickBehavior, interval, sleep, timeout};
 
 use crate::error::GatewayError;
-use crate::nodes::{CALL, Cluster, Node, ask};
+use crate::nodes::{CALL_TIMEOUT, Cluster, Node, ask};
 
 /// The polling interval, which is also the timeout of each poll.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// The delay between polls during startup.
-const LOOK_AGAIN: Duration = Duration::from_millis(100);
+const STARTUP_POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The side (cluster or island) shared by all services of this gateway.
 #[derive(Clone, Debug)]
-pub(crate) struct Sides {
+pub(crate) struct SharedSide {
     pub now: watch::Receiver<Side>,
     /// The nodes that should carry sessions and streams. It gives no advice in island mode.
     pub placement: watch::Receiver<Placement>,
@@ -32,7 +32,7 @@ pub(crate) struct Sides {
     is_between: Arc<AtomicBool>,
 }
 
-impl Sides {
+impl SharedSide {
     /// Returns whether the gateway is switching sides, and so cannot serve callers for the moment.
     pub fn is_between(&self) -> bool {
         self.is_between.load(Ordering::Relaxed)
@@ -53,7 +53,7 @@ impl Sides {
 }
 
 /// Polls the nodes and switches the gateway between the cluster and an island.
-pub(crate) struct Lookout {
+pub(crate) struct IslandMonitor {
     identity: Arc<Identity>,
     client: Client,
     site: String,
@@ -64,10 +64,10 @@ pub(crate) struct Lookout {
     side: watch::Sender<Side>,
     tracker: PlacementTracker,
     placement: watch::Sender<Placement>,
-    sides: Sides,
+    sides: SharedSide,
 }
 
-impl Lookout {
+impl IslandMonitor {
     /// Creates the poller and waits a limited time for the site's nodes to respond.
     ///
     /// A node may also be starting, and may host an island with the calls of a previous connector.
@@ -76,13 +76,13 @@ impl Lookout {
         identity: Arc<Identity>,
         site: &str,
         has_callers: bool,
-    ) -> Result<(Self, Sides), GatewayError> {
-        let client = Client::new(&identity, &[], CALL);
+    ) -> Result<(Self, SharedSide), GatewayError> {
+        let client = Client::new(&identity, &[], CALL_TIMEOUT);
         let client = client.map_err(|error| GatewayError::Cluster { error })?;
         let (side, now) = watch::channel(Side::default());
         let (placement, tracker) = (watch::Sender::default(), PlacementTracker::default());
         let (carried_out, is_between) = (Arc::default(), Arc::default());
-        let sides = Sides { now, placement: placement.subscribe(), carried_out, is_between };
+        let sides = SharedSide { now, placement: placement.subscribe(), carried_out, is_between };
         let looks = Looks::new(identity.principal.as_str(), site, has_callers);
         let since = Instant::now();
         let (site, knows_city, known) = (site.to_owned(), false, sides.clone());
@@ -101,9 +101,9 @@ impl Lookout {
         lookout.look().await;
         // Failed polls never complete, hence the deadline.
         while !lookout.looks.are_complete(lookout.client.nodes().count())
-            && lookout.since.elapsed() < CALL
+            && lookout.since.elapsed() < CALL_TIMEOUT
         {
-            sleep(LOOK_AGAIN).await;
+            sleep(STARTUP_POLL_INTERVAL).await;
             lookout.look().await;
         }
         Ok((lookout, sides))
@@ -111,7 +111,7 @@ impl Lookout {
 
     /// Polls once per second, forever.
     pub async fn run(mut self) {
-        let mut seconds = interval(LOOK_EVERY);
+        let mut seconds = interval(POLL_INTERVAL);
         seconds.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             seconds.tick().await;
@@ -140,10 +140,10 @@ impl Lookout {
     ///
     /// Queries only `node`, which has just responded: during a partition, trying other nodes would
     /// use up the timeout.
-    async fn ask_for_city(&mut self, node: &str) -> Result<(), ClientError> {
-        let there = Client::only_at(&self.identity, &[node.to_owned()], CALL)?;
+    async fn discover_site_nodes(&mut self, node: &str) -> Result<(), ClientError> {
+        let there = Client::only_at(&self.identity, &[node.to_owned()], CALL_TIMEOUT)?;
         // The next poll retries.
-        let Ok(Ok(cluster)) = timeout(LOOK_EVERY, ask(&there)).await else { return Ok(()) };
+        let Ok(Ok(cluster)) = timeout(POLL_INTERVAL, ask(&there)).await else { return Ok(()) };
         let Cluster { nodes, down, outages, .. } = cluster;
         self.identity.remember(&nodes);
         self.client = self.client.with_known(&self.identity)?;
@@ -159,10 +159,10 @@ impl Lookout {
     /// Polls the nodes and returns the side to use next.
     async fn next_side(&mut self) -> Result<Side, ClientError> {
         self.client = self.client.with_known(&self.identity)?;
-        let answers = self.client.islands(LOOK_EVERY).await;
+        let answers = self.client.islands(POLL_INTERVAL).await;
         let best = answers.iter().min_by_key(|(_, says)| says.heard_ms.unwrap_or(u64::MAX));
         if let Some((node, _)) = best.filter(|_| !self.knows_city) {
-            self.ask_for_city(node).await?;
+            self.discover_site_nodes(node).await?;
         }
         let now_ms = self.since.elapsed().as_millis() as u64;
         let seen = self.looks.take(now_ms, answers, self.sides.carried_out_ms());
@@ -196,7 +196,7 @@ impl Lookout {
 }
 
 /// Returns the identity and nodes to use for `side`. `nodes` are the cluster's nodes.
-pub(crate) fn way_to(
+pub(crate) fn connection_params(
     side: &Side,
     identity: &Arc<Identity>,
     nodes: &[Node],

@@ -12,9 +12,9 @@ use crate::error::GatewayError;
 
 /// The discovery timeout, after which the gateway uses the nodes it already knows. Short because
 /// calls may be in progress.
-const LOOK_FOR: Duration = Duration::from_secs(3);
+const DISCOVERY_TIMEOUT: Duration = Duration::from_secs(3);
 /// The timeout of a read, or of a command sent on an agent's behalf.
-pub(crate) const CALL: Duration = Duration::from_secs(10);
+pub(crate) const CALL_TIMEOUT: Duration = Duration::from_secs(10);
 /// A node is considered down after being unreachable from its peers for this long.
 const DOWN_AFTER_MS: u64 = 60_000;
 
@@ -51,7 +51,7 @@ pub(crate) async fn find(
     site: &str,
 ) -> Result<(Client, Vec<Endpoint>, u32), GatewayError> {
     let failed = |error| GatewayError::Cluster { error };
-    let first = Client::new(identity, &[], LOOK_FOR).map_err(failed)?;
+    let first = Client::new(identity, &[], DISCOVERY_TIMEOUT).map_err(failed)?;
     let Cluster { nodes, version, .. } = match ask(&first).await {
         Ok(cluster) => {
             identity.remember(&cluster.nodes);
@@ -99,7 +99,7 @@ pub(crate) fn connect(
     let (mut own, others): (Vec<_>, Vec<_>) = nodes.into_iter().partition(|(at, _)| at == site);
     own.extend(others);
     let addresses: Vec<String> = own.iter().map(|(_, address)| address.clone()).collect();
-    let client = Client::new(identity, &addresses, CALL)?;
+    let client = Client::new(identity, &addresses, CALL_TIMEOUT)?;
     let endpoints = own.into_iter().zip(client.nodes()).map(|((site, _), (address, channel))| {
         Endpoint { site, address: address.to_owned(), channel: channel.clone() }
     });

@@ -10,7 +10,7 @@ use serde::Deserialize;
 
 /// The minimum number of digits in a callback number. Shorter numbers are extensions, emergency
 /// numbers or premium services, and any caller can spoof one.
-const CUSTOMER_MIN: usize = 7;
+const CALLBACK_DIGITS_MIN: usize = 7;
 /// The maximum number of digits in a number (ITU-T E.164, 6.1).
 const DIGITS_MAX: usize = 15;
 
@@ -116,7 +116,7 @@ impl NumberPlan {
 
     /// Like `written`, but uses the plan of the agent's site: `elsewhere`, or this site if `None`.
     /// The number is left as is if the required codes are unknown.
-    pub fn written_in(&self, written: &str, elsewhere: Option<&str>) -> String {
+    pub fn normalise_for_site(&self, written: &str, elsewhere: Option<&str>) -> String {
         match elsewhere {
             None => self.written(written),
             Some(site) => self.at(site).written(written),
@@ -144,7 +144,7 @@ impl NumberPlan {
     /// Also returns `None` if a missing code cannot be determined: any site may place the callback,
     /// and would add its own code.
     pub fn promised(&self, written: &str, elsewhere: Option<&str>) -> Option<String> {
-        let number = self.written_in(written, elsewhere);
+        let number = self.normalise_for_site(written, elsewhere);
         let number = Some(number).filter(|number| is_customers(number));
         let may_lack_code =
             self.sites.is_empty() && (elsewhere.is_none() || self.country.is_none());
@@ -160,7 +160,7 @@ pub fn is_number(text: &str) -> bool {
 /// Returns whether `number` is eligible for a callback.
 pub fn is_customers(number: &str) -> bool {
     let digits = number.strip_prefix('+').unwrap_or(number);
-    digits.len() >= CUSTOMER_MIN && is_dialable(number) && !is_withheld(number)
+    digits.len() >= CALLBACK_DIGITS_MIN && is_dialable(number) && !is_withheld(number)
 }
 
 /// Returns whether `number` can be dialled on the public network.
@@ -214,7 +214,10 @@ mod tests {
         ] {
             assert_eq!(NumberPlan::kyiv().complete(shown), whole, "{shown}");
         }
-        assert_eq!(NumberPlan::kyiv().written_in("089 2180-0", Some("berlin")), "+498921800");
+        assert_eq!(
+            NumberPlan::kyiv().normalise_for_site("089 2180-0", Some("berlin")),
+            "+498921800"
+        );
         assert_eq!(NumberPlan::default().complete("0441234567"), "0441234567");
     }
 

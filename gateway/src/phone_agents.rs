@@ -31,7 +31,7 @@ pub enum Wish {
     Done(Vec<Disposition>),
     LogOut,
     /// Resume the session held by a previous connector.
-    GoOn,
+    Resume,
 }
 
 /// A disposition code.
@@ -50,7 +50,7 @@ impl Disposition {
 
 /// An event from a phone-only agent's session.
 #[derive(Debug, PartialEq, Eq)]
-pub enum PhoneAgentNews {
+pub enum PhoneAgentEvent {
     /// The result of a request made from the keypad.
     Answered {
         /// The channel that is waiting for a confirmation tone.
@@ -59,7 +59,7 @@ pub enum PhoneAgentNews {
         is_done: bool,
     },
     /// The agent's availability for calls.
-    IsReady {
+    Availability {
         agent: String,
         /// The phone whose lamp shows the availability.
         phone: String,
@@ -98,7 +98,7 @@ pub struct PhoneAgents {
     goes_over: watch::Sender<()>,
     placement: watch::Receiver<Placement>,
     sessions: BTreeMap<String, Seat>,
-    news: mpsc::UnboundedSender<PhoneAgentNews>,
+    news: mpsc::UnboundedSender<PhoneAgentEvent>,
     /// Whether each phone's agent is ready for calls. Only phones that agents log in from have a
     /// lamp.
     lamps: BTreeMap<String, bool>,
@@ -106,7 +106,7 @@ pub struct PhoneAgents {
 
 impl PhoneAgents {
     /// Creates an empty set of sessions, whose events will be sent to `news`.
-    pub fn new(endpoints: Vec<Endpoint>, news: mpsc::UnboundedSender<PhoneAgentNews>) -> Self {
+    pub fn new(endpoints: Vec<Endpoint>, news: mpsc::UnboundedSender<PhoneAgentEvent>) -> Self {
         let (endpoints, goes_over) = (watch::Sender::new(endpoints), watch::Sender::new(()));
         let placement = watch::Sender::default().subscribe();
         let (sessions, lamps) = (BTreeMap::new(), BTreeMap::new());
@@ -131,7 +131,7 @@ impl PhoneAgents {
     }
 
     /// Sends a request to the agent's session, starting a session if necessary. The result for
-    /// `line` is reported as [`Answered`](PhoneAgentNews::Answered).
+    /// `line` is reported as [`Answered`](PhoneAgentEvent::Answered).
     ///
     /// Returns `false` if the agent has no session and the request does not start one.
     pub fn wish(
@@ -142,7 +142,7 @@ impl PhoneAgents {
         line: Option<String>,
     ) -> bool {
         if wish == Wish::Ready {
-            self.give_way(agent, &phone);
+            self.evict_other_agent(agent, &phone);
         }
         let asked = Asked { wish, phone: phone.clone(), line };
         let asked = match self.sessions.get_mut(agent) {
@@ -173,7 +173,7 @@ impl PhoneAgents {
     }
 
     /// Logs out any other agent who is still logged in on `phone`.
-    fn give_way(&self, to: &str, phone: &stored::Phone) {
+    fn evict_other_agent(&self, to: &str, phone: &stored::Phone) {
         let others = self.sessions.iter().filter(|(agent, _)| *agent != to);
         for (_, seat) in others.filter(|(_, seat)| seat.phone == phone.name) {
             let asked = Asked { wish: Wish::LogOut, phone: phone.clone(), line: None };
@@ -187,7 +187,7 @@ impl PhoneAgents {
         there.find(|(_, seat)| seat.phone == phone).map(|(agent, _)| agent.as_str())
     }
 
-    pub fn note_lamp(&mut self, phone: &str, is_lit: bool) {
+    pub fn record_lamp(&mut self, phone: &str, is_lit: bool) {
         self.lamps.insert(phone.to_owned(), is_lit);
     }
 
@@ -200,7 +200,7 @@ impl PhoneAgents {
     ///
     /// Asterisk keeps lamp states even if the previous connector stopped long ago. A resumed
     /// session lights its lamp again.
-    pub fn left_lit(&self, lamps: &[Lamp]) -> Vec<String> {
+    pub fn stale_lamps(&self, lamps: &[Lamp]) -> Vec<String> {
         let lit = lamps.iter().filter(|lamp| lamp.state == "INUSE");
         let phones =
             lit.filter_map(|lamp| lamp.name.trim_start_matches("Stasis:").strip_prefix("ready-"));
@@ -231,7 +231,7 @@ struct Session {
     lines: Vec<(String, BTreeSet<u64>)>,
     /// Whether the session was ever open.
     was_open: bool,
-    news: mpsc::UnboundedSender<PhoneAgentNews>,
+    news: mpsc::UnboundedSender<PhoneAgentEvent>,
 }
 
 impl Session {
@@ -240,7 +240,7 @@ impl Session {
         phone: stored::Phone,
         mut endpoints: watch::Receiver<Vec<Endpoint>>,
         placement: watch::Receiver<Placement>,
-        news: mpsc::UnboundedSender<PhoneAgentNews>,
+        news: mpsc::UnboundedSender<PhoneAgentEvent>,
     ) -> Self {
         let desk = Desktop::new(agent, endpoints.borrow_and_update().clone(), PATIENCE)
             .with_placement(placement.clone());
@@ -261,7 +261,7 @@ impl Session {
 
     /// Switches to the current list of nodes, since all previous nodes may be gone. Does nothing
     /// while requests are pending.
-    fn look_elsewhere(&mut self) {
+    fn switch_nodes(&mut self) {
         // An error means that the connector is shutting down.
         if self.desk.pending() == 0 && self.endpoints.has_changed().unwrap_or(false) {
             let endpoints = self.endpoints.borrow_and_update().clone();
@@ -296,17 +296,17 @@ impl Session {
         for line in lines.chain(std::mem::take(&mut self.waits).into_iter().flatten()) {
             self.answer(line, false);
         }
-        self.show_lamp(false);
-        self.tell(PhoneAgentNews::Over { agent: self.agent.clone() });
+        self.set_lamp(false);
+        self.tell(PhoneAgentEvent::Over { agent: self.agent.clone() });
     }
 
-    fn tell(&self, news: PhoneAgentNews) {
+    fn tell(&self, news: PhoneAgentEvent) {
         // An error means that the connector is shutting down.
         let _ = self.news.send(news);
     }
 
     fn answer(&self, line: String, is_done: bool) {
-        self.tell(PhoneAgentNews::Answered { line, is_done });
+        self.tell(PhoneAgentEvent::Answered { line, is_done });
     }
 
     /// Registers the phone for offers. Answering the phone accepts an offer.
@@ -354,7 +354,7 @@ impl Session {
                 });
                 self.ask_for(line, done.collect());
             }
-            Wish::GoOn => {}
+            Wish::Resume => {}
         }
     }
 
@@ -362,18 +362,18 @@ impl Session {
     fn begin(&mut self, phone: stored::Phone, line: Option<String>) {
         self.waits.push(line);
         if phone != self.phone {
-            self.show_lamp(false);
+            self.set_lamp(false);
             self.phone = phone;
             return self.use_phone();
         }
         match self.rings {
-            Some(true) => self.now_ready(),
+            Some(true) => self.on_ready(),
             Some(false) => self.use_phone(),
             None => {}
         }
     }
 
-    fn now_ready(&mut self) {
+    fn on_ready(&mut self) {
         for line in std::mem::take(&mut self.waits) {
             self.ask_for(line, vec![Request::Ready(Ready {})]);
         }
@@ -413,12 +413,12 @@ impl Session {
                 if let Request::UsePhone(UsePhone { phone, .. }) = request
                     && phone.as_ref() == Some(&self.phone)
                 {
-                    return self.phone_answered(result);
+                    return self.on_phone_registered(result);
                 }
             }
             DesktopNews::Broken { endpoint, why } => {
                 tracing::debug!(agent = self.agent, endpoint, why, "a session is opened elsewhere");
-                self.look_elsewhere();
+                self.switch_nodes();
             }
             DesktopNews::Over { why, .. } => {
                 tracing::info!(agent = self.agent, why = why.as_str_name(), "a session is over");
@@ -441,10 +441,10 @@ impl Session {
     }
 
     /// Handles the reply to the phone registration. Returns `false` if the session has ended.
-    fn phone_answered(&mut self, result: Result<Committed, ClientError>) -> bool {
+    fn on_phone_registered(&mut self, result: Result<Committed, ClientError>) -> bool {
         self.rings = Some(result.is_ok());
         let Err(error) = result else {
-            self.now_ready();
+            self.on_ready();
             return true;
         };
         let waits: Vec<String> = std::mem::take(&mut self.waits).into_iter().flatten().collect();
@@ -470,12 +470,12 @@ impl Session {
 
     fn show(&self, standing: Option<&Standing>) {
         let presence = standing.and_then(|standing| standing.presence.as_ref()?.presence.as_ref());
-        self.show_lamp(matches!(presence, Some(stored::presence::Presence::Ready(_))));
+        self.set_lamp(matches!(presence, Some(stored::presence::Presence::Ready(_))));
     }
 
-    fn show_lamp(&self, ready: bool) {
+    fn set_lamp(&self, ready: bool) {
         let (agent, phone) = (self.agent.clone(), self.phone.name.clone());
-        self.tell(PhoneAgentNews::IsReady { agent, phone, ready });
+        self.tell(PhoneAgentEvent::Availability { agent, phone, ready });
     }
 }
 

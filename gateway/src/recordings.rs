@@ -20,11 +20,11 @@ use crate::config::Recordings;
 
 /// A file that has not grown for this long is considered finished, and is copied if it has no copy
 /// yet.
-const QUIET_FOR: Duration = Duration::from_secs(120);
+const FINISHED_IDLE_TIME: Duration = Duration::from_secs(120);
 /// How long an empty directory is kept, since its day may not be over.
-const EMPTY_FOR: Duration = Duration::from_secs(2 * 86_400);
+const EMPTY_DIR_RETENTION: Duration = Duration::from_secs(2 * 86_400);
 /// The extension of an incomplete copy.
-const UNFINISHED: &str = "part";
+const PARTIAL_EXTENSION: &str = "part";
 
 /// The retention period of recordings, by queue.
 pub type Keep = BTreeMap<String, Duration>;
@@ -47,7 +47,7 @@ pub fn is_drawn(contact: &str, share: u32) -> bool {
     (hash >> 32) % 100 < u64::from(share)
 }
 
-enum Job {
+enum ArchiveJob {
     Copy(String),
     Review(Keep),
     Forget(Vec<String>),
@@ -55,7 +55,7 @@ enum Job {
 
 /// Runs file operations sequentially in the background, because a network mount may hang.
 pub struct Archive {
-    jobs: mpsc::UnboundedSender<Job>,
+    jobs: mpsc::UnboundedSender<ArchiveJob>,
 }
 
 impl Archive {
@@ -67,12 +67,12 @@ impl Archive {
             while let Some(job) = given.recv().await {
                 let recordings = recordings.clone();
                 let done = tokio::task::spawn_blocking(move || match job {
-                    Job::Copy(name) => {
+                    ArchiveJob::Copy(name) => {
                         recordings.copy(&name);
                         None
                     }
-                    Job::Review(keep) => Some(recordings.review(&keep)),
-                    Job::Forget(places) => Some(recordings.forget(&places)),
+                    ArchiveJob::Review(keep) => Some(recordings.review(&keep)),
+                    ArchiveJob::Forget(places) => Some(recordings.forget(&places)),
                 });
                 if let Ok(Some(names)) = done.await {
                     over(names);
@@ -85,17 +85,17 @@ impl Archive {
     /// Copies a finished recording.
     pub fn copy(&self, name: String) {
         // The task runs until the connector stops.
-        let _ = self.jobs.send(Job::Copy(name));
+        let _ = self.jobs.send(ArchiveJob::Copy(name));
     }
 
     /// Deletes recordings, identified by the names stored in the cluster.
     pub fn forget(&self, places: Vec<String>) {
-        let _ = self.jobs.send(Job::Forget(places));
+        let _ = self.jobs.send(ArchiveJob::Forget(places));
     }
 
     /// Creates missing copies and deletes expired recordings.
     pub fn review(&self, keep: Keep) {
-        let _ = self.jobs.send(Job::Review(keep));
+        let _ = self.jobs.send(ArchiveJob::Review(keep));
     }
 }
 
@@ -137,7 +137,7 @@ impl Recordings {
             if file.is_over(keep, now) {
                 over.push(file.name);
             } else if let Some(copies) = &self.copy_to
-                && file.age(now) > QUIET_FOR
+                && file.age(now) > FINISHED_IDLE_TIME
             {
                 let copied = fs::metadata(copies.join(format!("{}.wav", file.name)));
                 if copied.map_or(0, |copied| copied.len()) != file.found.len() {
@@ -161,7 +161,7 @@ fn parts<'a>(folder: &Path, places: impl IntoIterator<Item = &'a str>) -> Vec<St
     let mut days: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
     for place in places {
         let place = place.strip_suffix('*').and_then(|all| all.split_once('/'));
-        if let Some((day, start)) = place.filter(|(day, _)| is_day(day)) {
+        if let Some((day, start)) = place.filter(|(day, _)| is_day_dir(day)) {
             days.entry(day).or_default().insert(start);
         }
     }
@@ -234,14 +234,15 @@ fn files(folder: &Path) -> Vec<Recording> {
     let mut found = Vec::new();
     for entry in days.flatten() {
         let (name, path) = (entry.file_name(), entry.path());
-        let Some(day) = name.to_str().filter(|name| is_day(name)) else { continue };
+        let Some(day) = name.to_str().filter(|name| is_day_dir(name)) else { continue };
         let mut count = 0;
         for file in fs::read_dir(&path).into_iter().flatten().flatten() {
             count += 1;
             found.extend(Recording::of(day, &file));
         }
         let changed = entry.metadata().and_then(|found| found.modified()).ok();
-        let is_old = changed.and_then(|at| at.elapsed().ok()).is_some_and(|age| age > EMPTY_FOR);
+        let is_old =
+            changed.and_then(|at| at.elapsed().ok()).is_some_and(|age| age > EMPTY_DIR_RETENTION);
         if count == 0 && is_old {
             // The process may lack permission to remove Asterisk's directories. An empty directory
             // is harmless.
@@ -252,7 +253,7 @@ fn files(folder: &Path) -> Vec<Recording> {
 }
 
 /// Returns whether `name` looks like a day directory, such as `2026-12-21`.
-fn is_day(name: &str) -> bool {
+fn is_day_dir(name: &str) -> bool {
     name.len() == 10 && name.bytes().all(|b| b.is_ascii_digit() || b == b'-')
 }
 
@@ -263,7 +264,7 @@ fn copy(from: &Path, to: &Path) -> io::Result<()> {
         Some(Err(error)) if error.kind() != io::ErrorKind::AlreadyExists => return Err(error),
         _ => {}
     }
-    let unfinished = to.with_extension(UNFINISHED);
+    let unfinished = to.with_extension(PARTIAL_EXTENSION);
     let mut source = File::open(from)?;
     let mut copy = File::create(&unfinished)?;
     io::copy(&mut source, &mut copy)?;

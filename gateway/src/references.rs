@@ -9,10 +9,10 @@ use proto::api::v1 as api;
 use tokio::time::sleep;
 
 use crate::GatewayError;
-use crate::nodes::CALL;
+use crate::nodes::CALL_TIMEOUT;
 
 /// The pause between attempts while the cluster is unreachable or has no quorum.
-const RETRY_AFTER: Duration = Duration::from_secs(5);
+const RETRY_DELAY: Duration = Duration::from_secs(5);
 
 /// The parts of `gateway.toml` that are reported once the gateway runs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -39,7 +39,7 @@ impl References {
                 Ok(Some(error)) => return error,
                 Ok(None) => break,
                 Err(ClientError::Unavailable { .. } | ClientError::Unknown { .. }) => {
-                    sleep(RETRY_AFTER).await;
+                    sleep(RETRY_DELAY).await;
                 }
                 Err(error) => {
                     tracing::warn!(%error, "gateway.toml: checking sites and queues failed");
@@ -57,7 +57,7 @@ impl References {
     ) -> Result<Option<GatewayError>, ClientError> {
         // A lagging node may not know a new site yet.
         let linearizable = true;
-        let client = Client::new(identity, &[], CALL)?;
+        let client = Client::new(identity, &[], CALL_TIMEOUT)?;
         let cluster = client.ask(api::GetClusterRequest { linearizable }).await?.cluster;
         let api::ClusterStatus { sites, nodes, .. } = cluster.unwrap_or_default();
         let sites = sites.into_iter().map(|site| site.id);

@@ -16,14 +16,14 @@ use tokio::time::sleep;
 
 use crate::certificates::CertificateUpkeep;
 use crate::http::{Explain, HttpConfig, HttpServer};
-use crate::island::{Lookout, Sides};
+use crate::island::{IslandMonitor, SharedSide};
 use crate::{Config, Connector, GatewayError, Served};
 
 /// The delay before a failed service is restarted.
-const REST: Duration = Duration::from_secs(10);
+const RESTART_DELAY: Duration = Duration::from_secs(10);
 /// The variable in which systemd passes the service's `StateDirectory=`. The service's files in
 /// `/etc` are read-only.
-const OWN_FOLDER: &str = "STATE_DIRECTORY";
+const STATE_DIR_VARIABLE: &str = "STATE_DIRECTORY";
 
 /// Runs the gateway until `stop` completes. If both services are configured, a failed service is
 /// restarted.
@@ -43,7 +43,7 @@ pub async fn serve(
             signal(SignalKind::hangup()).map_err(|error| GatewayError::Signal { error })?;
         let identity = Identity::load(&identity_file);
         let mut identity = identity.map_err(|error| GatewayError::Identity { error })?;
-        if let Some(folder) = env::var_os(OWN_FOLDER) {
+        if let Some(folder) = env::var_os(STATE_DIR_VARIABLE) {
             identity = identity.remembering_in(Path::new(&folder));
         }
         if let Some(source) = source {
@@ -53,11 +53,12 @@ pub async fn serve(
         identity.check_expiry().map_err(|error| GatewayError::Expired { error })?;
         let identity = Arc::new(identity);
         let site = site.as_str();
-        let (lookout, sides) = Lookout::begin(identity.clone(), site, connector.is_some()).await?;
+        let (lookout, sides) =
+            IslandMonitor::begin(identity.clone(), site, connector.is_some()).await?;
         // Dropping the set aborts its tasks.
         let mut looks = JoinSet::new();
         looks.spawn(lookout.run());
-        let client = Client::new(&identity, &[], crate::nodes::CALL);
+        let client = Client::new(&identity, &[], crate::nodes::CALL_TIMEOUT);
         let upkeep = CertificateUpkeep {
             identity: identity.clone(),
             identity_file,
@@ -70,8 +71,9 @@ pub async fn serve(
         let services = async {
             match (connector, http) {
                 (Some(connector), Some(http)) => {
-                    let telephone = keep_up("the telephone", || connect(connector.clone()));
-                    let programs = keep_up("HTTP", || answer(http.clone()));
+                    let telephone =
+                        supervise_service("the telephone", || connect(connector.clone()));
+                    let programs = supervise_service("HTTP", || answer(http.clone()));
                     tokio::try_join!(telephone, programs).map(|_| ())
                 }
                 (Some(connector), None) => connect(connector).await,
@@ -96,7 +98,7 @@ pub async fn serve(
 ///
 /// Fails if another connector has taken over this Asterisk. If both kept restarting, they would
 /// take the calls from each other.
-async fn keep_up<F>(what: &str, begin: impl Fn() -> F) -> Result<(), GatewayError>
+async fn supervise_service<F>(what: &str, begin: impl Fn() -> F) -> Result<(), GatewayError>
 where
     F: Future<Output = Result<(), GatewayError>>,
 {
@@ -105,7 +107,7 @@ where
             return Err(error);
         }
         tracing::error!(what, %error, "cannot be served; the gateway tries again in 10 s");
-        sleep(REST).await;
+        sleep(RESTART_DELAY).await;
     }
     Ok(())
 }
@@ -113,7 +115,7 @@ where
 async fn connect(
     config: Config,
     identity: &Arc<Identity>,
-    sides: &Sides,
+    sides: &SharedSide,
 ) -> Result<(), GatewayError> {
     Connector::start(config, identity.clone(), sides.clone()).await?.run(pending()).await
 }
@@ -122,7 +124,7 @@ async fn answer(
     config: HttpConfig,
     identity: &Arc<Identity>,
     site: &str,
-    sides: &Sides,
+    sides: &SharedSide,
     explain: Explain,
 ) -> Result<(), GatewayError> {
     let (side, placement) = (sides.now.clone(), sides.placement.clone());
@@ -150,7 +152,7 @@ mod tests {
             failures.set(failures.get() + 1);
             Err(GatewayError::Http { why: "the port is taken".to_owned() })
         };
-        let kept = timeout(Duration::from_secs(60), keep_up("HTTP", fails_twice));
+        let kept = timeout(Duration::from_secs(60), supervise_service("HTTP", fails_twice));
         assert!(kept.await.is_err(), "it is served");
         assert_eq!((failures.get(), begun.elapsed().as_secs()), (2, 60));
     }
@@ -162,7 +164,7 @@ mod tests {
             times.set(times.get() + 1);
             Err(GatewayError::Replaced)
         };
-        let ended = keep_up("the telephone", replaced).await;
+        let ended = supervise_service("the telephone", replaced).await;
         assert!(matches!(ended, Err(GatewayError::Replaced)));
         assert_eq!(times.get(), 1);
     }

@@ -18,7 +18,7 @@ use jiff::civil::Date;
 
 use crate::day::{COMPILED_DAYS, DAY_MINUTES, Opening};
 use crate::local::LocalHours;
-use crate::zone::{OutOfTime, Zone};
+use crate::zone::{TimeOutOfRange, Zone};
 
 /// Compiled hours start this long before the day of compilation. The leader's clock decides what is
 /// open, and may lag that of a client compiling just after midnight.
@@ -26,7 +26,7 @@ const CLOCK_MARGIN: Millis = Millis::hours(1);
 
 /// Opening hours as instants.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Compiled {
+pub struct CompiledHours {
     /// Open intervals, sorted and non-overlapping.
     pub open: Vec<Interval>,
     /// The time up to which `open` is complete.
@@ -42,11 +42,11 @@ pub struct Compiled {
 /// # Errors
 ///
 /// Fails if the dates are outside the range of log time.
-pub fn compile(hours: &LocalHours, from: LogTime) -> Result<Compiled, Rejection> {
+pub fn compile(hours: &LocalHours, from: LogTime) -> Result<CompiledHours, Rejection> {
     compile_hours(hours, from).map_err(Rejection::from)
 }
 
-fn compile_hours(hours: &LocalHours, from: LogTime) -> Result<Compiled, OutOfTime> {
+fn compile_hours(hours: &LocalHours, from: LogTime) -> Result<CompiledHours, TimeOutOfRange> {
     let zone = &hours.time_zone;
     let today = date_of(zone, from)?;
     let begin = LogTime(zone.day_start(today)?.0.saturating_sub(CLOCK_MARGIN.0));
@@ -68,11 +68,11 @@ fn compile_hours(hours: &LocalHours, from: LogTime) -> Result<Compiled, OutOfTim
             }
         }
     }
-    Ok(Compiled { open, covers_until })
+    Ok(CompiledHours { open, covers_until })
 }
 
 /// Returns the interval of an opening on `date`. It may be empty if it falls in a clock gap.
-fn interval(hours: &LocalHours, date: Date, opening: Opening) -> Result<Interval, OutOfTime> {
+fn interval(hours: &LocalHours, date: Date, opening: Opening) -> Result<Interval, TimeOutOfRange> {
     let zone = &hours.time_zone;
     let clock = |date: Date, minutes: u16| {
         date.to_datetime(jiff::civil::Time::midnight()).checked_add(i64::from(minutes).minutes())
@@ -89,7 +89,7 @@ fn interval(hours: &LocalHours, date: Date, opening: Opening) -> Result<Interval
 
 /// Returns the starts of the reporting days around `from`: yesterday (in case the leader's clock
 /// lags), [`COMPILED_DAYS`] days from today, and the day after those.
-pub fn day_starts(zone: &Zone, from: LogTime) -> Result<Vec<LogTime>, OutOfTime> {
+pub fn day_starts(zone: &Zone, from: LogTime) -> Result<Vec<LogTime>, TimeOutOfRange> {
     let start = |day| zone.day_start(day_after(date_of(zone, from)?, day)?);
     let days = -1..=i32::from(COMPILED_DAYS);
     let mut starts: Vec<_> = days.map(start).collect::<Result<_, _>>()?;
@@ -100,7 +100,7 @@ pub fn day_starts(zone: &Zone, from: LogTime) -> Result<Vec<LogTime>, OutOfTime>
 
 /// Returns the Monday week boundaries that cover `time`, from the week containing its start to the
 /// first boundary at or after its end.
-pub fn week_starts(zone: &Zone, time: &Range<LogTime>) -> Result<Vec<LogTime>, OutOfTime> {
+pub fn week_starts(zone: &Zone, time: &Range<LogTime>) -> Result<Vec<LogTime>, TimeOutOfRange> {
     let date = date_of(zone, time.start)?;
     let mut monday = day_after(date, -i32::from(date.weekday().to_monday_zero_offset()))?;
     let mut starts = vec![zone.day_start(monday)?];
@@ -123,7 +123,7 @@ pub fn part_starts(
     zone: &Zone,
     time: &Range<LogTime>,
     length: Millis,
-) -> Result<Vec<LogTime>, OutOfTime> {
+) -> Result<Vec<LogTime>, TimeOutOfRange> {
     let step = usize::try_from(length.0 / Millis::minutes(1).0).unwrap_or(usize::MAX).max(1);
     let minutes = || (0..DAY_MINUTES).step_by(step);
     let mut date = date_of(zone, time.start)?;
@@ -153,11 +153,11 @@ pub fn part_starts(
     Ok(starts)
 }
 
-fn date_of(zone: &Zone, at: LogTime) -> Result<Date, OutOfTime> {
-    if at.0 > STAMP_MAX { Err(OutOfTime) } else { zone.date_at(at) }
+fn date_of(zone: &Zone, at: LogTime) -> Result<Date, TimeOutOfRange> {
+    if at.0 > STAMP_MAX { Err(TimeOutOfRange) } else { zone.date_at(at) }
 }
 
-fn day_after(date: Date, days: i32) -> Result<Date, OutOfTime> {
+fn day_after(date: Date, days: i32) -> Result<Date, TimeOutOfRange> {
     Ok(date.checked_add(days.days())?)
 }
 

@@ -48,7 +48,7 @@ impl LocalHours {
     }
 
     /// Returns a day that is listed as both a holiday and a special day, if any.
-    pub fn contradiction(&self) -> Option<&Day> {
+    pub fn conflicting_day(&self) -> Option<&Day> {
         self.special.keys().find(|day| self.holidays.contains(day))
     }
 }

@@ -75,16 +75,16 @@ impl<'de> Deserialize<'de> for Zone {
 /// log time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the time is not between 1970 and 2999")]
-pub struct OutOfTime;
+pub struct TimeOutOfRange;
 
-impl From<jiff::Error> for OutOfTime {
+impl From<jiff::Error> for TimeOutOfRange {
     fn from(_: jiff::Error) -> Self {
         Self
     }
 }
 
-impl From<OutOfTime> for Rejection {
-    fn from(OutOfTime: OutOfTime) -> Self {
+impl From<TimeOutOfRange> for Rejection {
+    fn from(TimeOutOfRange: TimeOutOfRange) -> Self {
         Self::InvalidConfig { what: "local hours are compiled between 1970 and 2999" }
     }
 }
@@ -101,8 +101,8 @@ impl Zone {
     }
 
     /// Returns the local date at an instant.
-    pub fn date_at(&self, at: LogTime) -> Result<Date, OutOfTime> {
-        let ms = i64::try_from(at.0).map_err(|_| OutOfTime)?;
+    pub fn date_at(&self, at: LogTime) -> Result<Date, TimeOutOfRange> {
+        let ms = i64::try_from(at.0).map_err(|_| TimeOutOfRange)?;
         Ok(self.0.to_datetime(Timestamp::from_millisecond(ms)?).date())
     }
 
@@ -126,17 +126,17 @@ impl Zone {
     }
 
     /// Returns the first instant of a day: midnight, or the end of the gap if midnight is skipped.
-    pub(crate) fn day_start(&self, date: Date) -> Result<LogTime, OutOfTime> {
+    pub(crate) fn day_start(&self, date: Date) -> Result<LogTime, TimeOutOfRange> {
         self.opening_at(date.at(0, 0, 0, 0))
     }
 
     /// Converts the local start time of an opening to an instant.
-    pub fn opening_at(&self, local: DateTime) -> Result<LogTime, OutOfTime> {
+    pub fn opening_at(&self, local: DateTime) -> Result<LogTime, TimeOutOfRange> {
         self.instant(local, |first, _| first)
     }
 
     /// Converts the local end time of an opening to an instant.
-    pub(crate) fn closing_at(&self, local: DateTime) -> Result<LogTime, OutOfTime> {
+    pub(crate) fn closing_at(&self, local: DateTime) -> Result<LogTime, TimeOutOfRange> {
         self.instant(local, |_, second| second)
     }
 
@@ -145,7 +145,7 @@ impl Zone {
         &self,
         local: DateTime,
         choose: impl FnOnce(Timestamp, Timestamp) -> Timestamp,
-    ) -> Result<LogTime, OutOfTime> {
+    ) -> Result<LogTime, TimeOutOfRange> {
         let at = match self.0.to_ambiguous_timestamp(local).offset() {
             AmbiguousOffset::Unambiguous { offset } => offset.to_timestamp(local)?,
             AmbiguousOffset::Fold { before, after } => {
@@ -156,7 +156,7 @@ impl Zone {
                 let earlier = after.to_timestamp(local)?;
                 let mut changes = self.0.following(earlier);
                 let change = changes.find(|change| change.offset() == after);
-                change.ok_or(OutOfTime)?.timestamp()
+                change.ok_or(TimeOutOfRange)?.timestamp()
             }
         };
         // Log time starts in 1970, so clamp earlier instants.
@@ -263,6 +263,6 @@ mod tests {
     #[test]
     fn times_outside_log_time_are_clamped_or_rejected() {
         assert_eq!(zone("UTC").day_start(date(1969, 12, 31)), Ok(LogTime(0)));
-        assert_eq!(zone("UTC").date_at(LogTime(u64::MAX)), Err(OutOfTime));
+        assert_eq!(zone("UTC").date_at(LogTime(u64::MAX)), Err(TimeOutOfRange));
     }
 }

@@ -6,7 +6,7 @@
 use crate::tr;
 
 /// The placeholders for an alarm's object in a command.
-const OBJECTS: [&str; 4] = ["SITE", "NODE", "QUEUE", "WEBHOOK"];
+const OBJECT_PLACEHOLDERS: [&str; 4] = ["SITE", "NODE", "QUEUE", "WEBHOOK"];
 
 /// The meaning of an alarm and the suggested response.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -23,7 +23,7 @@ pub struct Advice {
 impl Advice {
     /// Returns the kinds of alarm that have advice.
     pub fn kinds() -> impl Iterator<Item = &'static str> {
-        MEANINGS.iter().flat_map(|(kinds, _)| kinds.iter().copied())
+        ALARM_EXPLANATIONS.iter().flat_map(|(kinds, _)| kinds.iter().copied())
     }
 
     /// Returns the advice for an alarm id such as `site-lost:lviv`, or for an alarm kind. Returns
@@ -33,12 +33,12 @@ impl Advice {
             Some((kind, object)) => (kind, Some(object)),
             None => (alarm, None),
         };
-        let meaning = MEANINGS.iter().find(|(kinds, _)| kinds.contains(&kind))?.1();
-        let (line, otherwise) = commands(kind);
+        let meaning = ALARM_EXPLANATIONS.iter().find(|(kinds, _)| kinds.contains(&kind))?.1();
+        let (line, otherwise) = suggested_commands(kind);
         let about = |line: &str| match object {
-            Some(object) => {
-                OBJECTS.iter().fold(line.to_owned(), |line, any| line.replace(any, object))
-            }
+            Some(object) => OBJECT_PLACEHOLDERS
+                .iter()
+                .fold(line.to_owned(), |line, any| line.replace(any, object)),
             None => line.to_owned(),
         };
         Some(Self { meaning, line: about(line), otherwise: otherwise.map(about) })
@@ -69,10 +69,10 @@ impl Advice {
 }
 
 /// Returns an alarm's explanation in the current language.
-type Meaning = fn() -> &'static str;
+type AlarmExplanation = fn() -> &'static str;
 
 /// The explanations of all alarm kinds.
-const MEANINGS: &[(&[&str], Meaning)] = &[
+const ALARM_EXPLANATIONS: &[(&[&str], AlarmExplanation)] = &[
     (&["no-quorum"], || {
         tr!(
             "This node reaches no leader with a quorum, so it routes nothing and its figures and other \
@@ -223,8 +223,8 @@ const MEANINGS: &[(&[&str], Meaning)] = &[
 ];
 
 /// Returns the suggested first command, and the alternative for a queue with no agent on a break.
-fn commands(kind: &str) -> (&'static str, Option<&'static str>) {
-    const END_BREAKS: &str = "agent ready --queue QUEUE --presence not-ready";
+fn suggested_commands(kind: &str) -> (&'static str, Option<&'static str>) {
+    const END_BREAKS_COMMAND: &str = "agent ready --queue QUEUE --presence not-ready";
     match kind {
         "no-quorum" => ("cluster status", None),
         "site-lost" | "island" => ("site show SITE", None),
@@ -244,8 +244,10 @@ fn commands(kind: &str) -> (&'static str, Option<&'static str>) {
         | "ca-certificate-expires"
         | "credentials-expire" => ("identity list", None),
         "webhook-missed" => ("webhook list", None),
-        "queue-waiting" => (END_BREAKS, Some("contact list --queue QUEUE")),
-        "queue-unserved" | "queue-behind" => (END_BREAKS, Some("agent move --to QUEUE --for 1h _")),
+        "queue-waiting" => (END_BREAKS_COMMAND, Some("contact list --queue QUEUE")),
+        "queue-unserved" | "queue-behind" => {
+            (END_BREAKS_COMMAND, Some("agent move --to QUEUE --for 1h _"))
+        }
         // All remaining alarms concern nodes.
         _ => ("node show NODE", None),
     }

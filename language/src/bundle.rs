@@ -12,8 +12,8 @@ use crate::texts::messages;
 
 type Bundle = FluentBundle<FluentResource>;
 
-static IN_UKRAINIAN: LazyLock<Bundle> = LazyLock::new(|| bundle(Language::Ukrainian));
-static IN_RUSSIAN: LazyLock<Bundle> = LazyLock::new(|| bundle(Language::Russian));
+static UKRAINIAN_BUNDLE: LazyLock<Bundle> = LazyLock::new(|| bundle(Language::Ukrainian));
+static RUSSIAN_BUNDLE: LazyLock<Bundle> = LazyLock::new(|| bundle(Language::Russian));
 
 fn bundle(language: Language) -> Bundle {
     let names: Vec<LanguageIdentifier> = language.code().parse().into_iter().collect();
@@ -39,8 +39,8 @@ pub struct Message {
 pub fn translation(english: &str) -> Option<Message> {
     let bundle: &'static Bundle = match Language::current() {
         Language::English => return None,
-        Language::Ukrainian => &IN_UKRAINIAN,
-        Language::Russian => &IN_RUSSIAN,
+        Language::Ukrainian => &UKRAINIAN_BUNDLE,
+        Language::Russian => &RUSSIAN_BUNDLE,
     };
     // An already translated text that contains an English name would get that name's id.
     if english.chars().any(|c| !c.is_ascii() && c.is_alphabetic()) {

@@ -21,8 +21,8 @@ pub fn choose(asked: Option<Language>, is_json: bool) {
 
 /// Sets the language from the raw command line before it is parsed, so that parse errors are
 /// translated too.
-pub fn choose_by_line(line: &[OsString]) {
-    let (language, is_json) = wanted(line);
+pub fn set_language_from_args(line: &[OsString]) {
+    let (language, is_json) = scan_language_args(line);
     choose(language, is_json);
 }
 
@@ -36,7 +36,7 @@ pub fn parse_language(text: &str) -> Result<Language, String> {
 }
 
 /// Returns the language specified anywhere on a command line, and whether JSON output is requested.
-fn wanted(line: &[OsString]) -> (Option<Language>, bool) {
+fn scan_language_args(line: &[OsString]) -> (Option<Language>, bool) {
     let words = line.iter().map(|word| word.to_str().unwrap_or_default());
     let words: Vec<_> = words.take_while(|word| *word != "--").collect();
     let value = |option: &str| {
@@ -78,7 +78,7 @@ mod tests {
             ("site drian -- --lang uk", None, false),
         ] {
             let words: Vec<_> = line.split(' ').map(OsString::from).collect();
-            assert_eq!(wanted(&words), (language, is_json), "{line}");
+            assert_eq!(scan_language_args(&words), (language, is_json), "{line}");
         }
     }
 }

@@ -45,17 +45,17 @@ use std::sync::atomic::{AtomicU8, Ordering};
 
 pub use advice::Advice;
 pub use bundle::{Message, id, translation};
-pub use choice::{choose, choose_by_line, parse_language};
+pub use choice::{choose, parse_language, set_language_from_args};
 pub use date::date;
 pub use received::{quoted, received};
-pub use refusal::{refusal, refusal_values, rejection};
-pub use sought::Sought;
+pub use refusal::{refusal, rejection, rejection_values};
+pub use sought::SearchTerm;
 pub use texts::errors;
 pub use type_errors::parser_message;
 pub use typist::ask_typist;
 pub use unicode::{CollationKey, fold};
 #[doc(hidden)] // for `tr!`
-pub use values::{counted, filled, has_values};
+pub use values::{counted, filled, has_exact_placeholders};
 
 /// A language.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -69,7 +69,7 @@ pub enum Language {
 }
 
 /// The process-wide language, as an index into [`Language::ALL`].
-static CHOSEN: AtomicU8 = AtomicU8::new(0);
+static CURRENT_LANGUAGE: AtomicU8 = AtomicU8::new(0);
 
 thread_local! {
     /// A thread-local override of the language.
@@ -101,12 +101,13 @@ impl Language {
 
     /// Returns the current thread's language.
     pub fn current() -> Self {
-        HERE.get().unwrap_or_else(|| Self::ALL[usize::from(CHOSEN.load(Ordering::Relaxed))])
+        HERE.get()
+            .unwrap_or_else(|| Self::ALL[usize::from(CURRENT_LANGUAGE.load(Ordering::Relaxed))])
     }
 
     /// Sets the process-wide language.
     pub fn choose(self) {
-        CHOSEN.store(self as u8, Ordering::Relaxed);
+        CURRENT_LANGUAGE.store(self as u8, Ordering::Relaxed);
     }
 
     /// Calls `run` with this as the current thread's language.
@@ -161,7 +162,7 @@ macro_rules! tr {
     ($one:literal | $many:literal, $count:ident $(= $number:expr)? $(, $name:ident $(= $value:expr)?)* $(,)?) => {{
         const {
             let names = &[::core::stringify!($count) $(, ::core::stringify!($name))*];
-            ::core::assert!($crate::has_values($one, names) && $crate::has_values($many, names));
+            ::core::assert!($crate::has_exact_placeholders($one, names) && $crate::has_exact_placeholders($many, names));
         };
         let $count = $crate::tr!(@ $count $(= $number)?);
         $crate::counted(
@@ -172,7 +173,7 @@ macro_rules! tr {
         )
     }};
     ($text:literal, $($name:ident $(= $value:expr)?),+ $(,)?) => {{
-        const { ::core::assert!($crate::has_values($text, &[$(::core::stringify!($name)),+])) };
+        const { ::core::assert!($crate::has_exact_placeholders($text, &[$(::core::stringify!($name)),+])) };
         $crate::filled($text, &[$($crate::tr!(@@ $name $(= $value)?)),+])
     }};
 }

@@ -31,11 +31,11 @@ use crate::bundle::{id, translation};
 /// Longer texts stay English, because no node produces them and matching would be slow.
 pub(super) const BYTES_MAX: usize = 4_096;
 /// Maximum depth: the text itself and three levels of nested texts.
-const LEVELS_MAX: usize = 4;
+const NESTING_DEPTH_MAX: usize = 4;
 /// Maximum number of semicolon-separated parts in one message.
 const PARTS_MAX: usize = 3;
 /// Placeholders whose values are themselves translatable texts.
-const TEXTS: [&str; 6] = ["error", "own", "roles", "state", "what", "why"];
+const NESTED_PLACEHOLDERS: [&str; 6] = ["error", "own", "roles", "state", "what", "why"];
 /// Other placeholders whose values may contain spaces. All remaining values are single words.
 const NAMES: [&str; 3] = ["file", "kind", "text"];
 
@@ -51,7 +51,7 @@ pub fn received(text: &str) -> Cow<'_, str> {
     if Language::current() == Language::English || text.len() > BYTES_MAX {
         return Cow::Borrowed(text);
     }
-    Cow::Owned(list(text, LEVELS_MAX))
+    Cow::Owned(list(text, NESTING_DEPTH_MAX))
 }
 
 /// Translates a text that may come from a third party such as a parser, optionally prefixed as in
@@ -63,7 +63,8 @@ pub fn quoted(text: &str) -> Cow<'_, str> {
     if Language::current() == Language::English {
         return Cow::Borrowed(text);
     }
-    let about = text.split_once(": ").filter(|(line, _)| values_in("line {line}", line).is_some());
+    let about =
+        text.split_once(": ").filter(|(line, _)| match_template("line {line}", line).is_some());
     let words = about.map_or(text, |(_, words)| words);
     let said = match received(words) {
         same if same == words && is_english(words) => Cow::Owned(format!("«{words}»")),
@@ -130,17 +131,21 @@ fn sentence(text: &str, levels: usize) -> Option<String> {
         return Some(whole.into_owned());
     }
     let (template, values) =
-        all().find_map(|template| Some((template, values_in(template, text)?)))?;
-    filled_in(template, values, levels)
+        all().find_map(|template| Some((template, match_template(template, text)?)))?;
+    translate_template(template, values, levels)
 }
 
 /// Translates a rejection's template and fills in its values.
 pub(super) fn filled(sentence: &str, values: Vec<(&'static str, &str)>) -> Option<String> {
-    filled_in(sentence, values, LEVELS_MAX - 1)
+    translate_template(sentence, values, NESTING_DEPTH_MAX - 1)
 }
 
 /// Translates a template and fills in its values.
-fn filled_in(template: &str, values: Vec<(&'static str, &str)>, levels: usize) -> Option<String> {
+fn translate_template(
+    template: &str,
+    values: Vec<(&'static str, &str)>,
+    levels: usize,
+) -> Option<String> {
     let message = translation(template)?;
     let count = values.iter().find(|(name, _)| *name == "count");
     let count = count.and_then(|(_, count)| count.parse::<u64>().ok());
@@ -155,7 +160,7 @@ fn filled_in(template: &str, values: Vec<(&'static str, &str)>, levels: usize) -
             {
                 value.split(", ").map(crate::text).collect::<Vec<_>>().join(", ")
             }
-            _ if TEXTS.contains(&name) => list(value, levels),
+            _ if NESTED_PLACEHOLDERS.contains(&name) => list(value, levels),
             _ => value.to_owned(),
         };
         (name, said)
@@ -165,7 +170,7 @@ fn filled_in(template: &str, values: Vec<(&'static str, &str)>, levels: usize) -
 }
 
 /// Matches `text` against `template` and returns the values, or `None` if it does not match.
-pub(super) fn values_in<'a>(
+pub(super) fn match_template<'a>(
     template: &'static str,
     text: &'a str,
 ) -> Option<Vec<(&'static str, &'a str)>> {
@@ -176,14 +181,14 @@ pub(super) fn values_in<'a>(
     };
     // `{text:?}` is enclosed in quotation marks.
     let (name, mark) = name.strip_suffix(":?").map_or((name, ""), |name| (name, "\""));
-    let is_long = TEXTS.contains(&name) || NAMES.contains(&name);
+    let is_long = NESTED_PLACEHOLDERS.contains(&name) || NAMES.contains(&name);
     let fits = |end: &usize| match name {
         // Otherwise the file name would include the node prefix, as in `kyiv:7400: records/1.seg`.
         "file" => !rest[..*end].contains(": "),
         _ => is_long || !rest[..*end].contains(char::is_whitespace),
     };
     let found = |end: usize| {
-        let mut values = values_in(template, &rest[end..])?;
+        let mut values = match_template(template, &rest[end..])?;
         let value = &rest[..end];
         let inner = value.strip_prefix(mark).and_then(|value| value.strip_suffix(mark));
         values.insert(0, (name, inner.unwrap_or(value)));
@@ -211,7 +216,7 @@ mod tests {
     #[test]
     fn values_are_recovered_from_text() {
         let template = "node {node} at {site} does not answer";
-        let found = values_in(template, "node 7 at lviv does not answer");
+        let found = match_template(template, "node 7 at lviv does not answer");
         assert_eq!(found, Some(vec![("node", "7"), ("site", "lviv")]));
         for other in [
             "node 7 at lviv answers",
@@ -219,13 +224,13 @@ mod tests {
             "node 7 at lviv does not answer.",
             "node 7 at lviv or odesa does not answer",
         ] {
-            assert_eq!(values_in(template, other), None, "{other}");
+            assert_eq!(match_template(template, other), None, "{other}");
         }
         assert_eq!(
-            values_in("{count} of {all}", "1 of 2"),
+            match_template("{count} of {all}", "1 of 2"),
             Some(vec![("count", "1"), ("all", "2")])
         );
-        let what = values_in("{what} is {value}", "ms for which a token is good is 5");
+        let what = match_template("{what} is {value}", "ms for which a token is good is 5");
         assert_eq!(what, Some(vec![("what", "ms for which a token is good"), ("value", "5")]));
     }
 
@@ -233,7 +238,7 @@ mod tests {
     fn no_template_shadows_another() {
         for template in all() {
             let text = template.split(['{', '}']).step_by(2).collect::<Vec<_>>().join("x7");
-            let first = all().find(|first| values_in(first, &text).is_some());
+            let first = all().find(|first| match_template(first, &text).is_some());
             assert_eq!(first, Some(template), "{text}");
         }
     }

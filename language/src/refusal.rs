@@ -7,13 +7,13 @@ use std::collections::BTreeMap;
 use acd::rejection::Rejection;
 use acd::time::Millis;
 
-use crate::received::{BYTES_MAX, filled, received, values_in};
+use crate::received::{BYTES_MAX, filled, match_template, received};
 use crate::{Language, durations, tr};
 
 /// Formats a rejection in the current language.
 ///
 /// `words` is the English message and `values` holds the template values. If `values` is empty,
-/// they are parsed from the message, as by [`refusal_values`].
+/// they are parsed from the message, as by [`rejection_values`].
 pub fn refusal<'a>(code: &str, words: &'a str, values: &BTreeMap<String, String>) -> Cow<'a, str> {
     if let Some(with_units) = duration_out_of_range(code, words) {
         return Cow::Owned(with_units);
@@ -27,7 +27,7 @@ pub fn refusal<'a>(code: &str, words: &'a str, values: &BTreeMap<String, String>
                 sentence.split('{').skip(1).filter_map(|part| part.split([':', '}']).next());
             names.map(|name| Some((name, values.get(name)?.as_str()))).collect::<Option<Vec<_>>>()
         };
-        let found = if values.is_empty() { values_in(sentence, words) } else { named() };
+        let found = if values.is_empty() { match_template(sentence, words) } else { named() };
         filled(sentence, found?)
     });
     translated.map_or_else(|| received(words), Cow::Owned)
@@ -36,7 +36,7 @@ pub fn refusal<'a>(code: &str, words: &'a str, values: &BTreeMap<String, String>
 /// Formats a duration's range error with units. The state machine's own message is replicated and
 /// uses milliseconds.
 fn duration_out_of_range(code: &str, words: &str) -> Option<String> {
-    let values = (code == "out-of-range").then(|| refusal_values(code, words))?;
+    let values = (code == "out-of-range").then(|| rejection_values(code, words))?;
     let [(_, subject), (_, value), (_, min), (_, max)] = values[..] else { return None };
     let with_unit = |ms: &str| ms.parse().ok().map(|ms| durations::format(Millis(ms)));
     let (value, min, max) = (with_unit(value)?, with_unit(min)?, with_unit(max)?);
@@ -62,8 +62,8 @@ pub fn rejection(why: &Rejection) -> String {
 /// Cached replies and audit entries store only the code and message, and nodes of the previous
 /// release send nothing more. Returns an empty list if the template has no values or does not
 /// match.
-pub fn refusal_values<'a>(code: &str, words: &'a str) -> Vec<(&'static str, &'a str)> {
-    let found = Rejection::sentence(code).and_then(|sentence| values_in(sentence, words));
+pub fn rejection_values<'a>(code: &str, words: &'a str) -> Vec<(&'static str, &'a str)> {
+    let found = Rejection::sentence(code).and_then(|sentence| match_template(sentence, words));
     found.unwrap_or_default()
 }
 
@@ -93,15 +93,15 @@ mod tests {
     fn stored_rejection_is_parsed_using_its_code() {
         // Without the code, this would match `there is no {path} here`.
         let (code, words) = ("unknown", "there is no queue here");
-        assert_eq!(refusal_values(code, words), [("kind", "queue"), ("id", "here")]);
+        assert_eq!(rejection_values(code, words), [("kind", "queue"), ("id", "here")]);
         assert_eq!(Language::Russian.within(|| told(code, words, &[])), "очереди here нет");
         let (code, words) = ("named-twice", "attribute account number is named twice");
         assert_eq!(
-            refusal_values(code, words),
+            rejection_values(code, words),
             [("kind", "attribute"), ("text", "account number")]
         );
         assert_eq!(
-            refusal_values("invalid-address", "\"a b\" is not host:port"),
+            rejection_values("invalid-address", "\"a b\" is not host:port"),
             [("text", "a b")]
         );
         let nested = "the leader stays: node 3 is 21 entries behind";
@@ -110,7 +110,7 @@ mod tests {
             "лідер лишається: вузол 3 відстає на 21 запис"
         );
         let other = "no answer in time";
-        assert!(refusal_values(code, other).is_empty());
+        assert!(rejection_values(code, other).is_empty());
         assert_eq!(Language::Ukrainian.within(|| told(code, other, &[])), "немає відповіді вчасно");
     }
 
@@ -128,7 +128,7 @@ mod tests {
             let names = parts.iter().skip(1).step_by(2).map(|name| name.trim_end_matches(":?"));
             let expected: Vec<_> = names.map(|name| (name, "x7")).collect();
             let words: Vec<_> = parts.iter().step_by(2).copied().collect();
-            assert_eq!(refusal_values(code, &words.join("x7")), expected, "{code}");
+            assert_eq!(rejection_values(code, &words.join("x7")), expected, "{code}");
         }
     }
 }

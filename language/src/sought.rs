@@ -2,14 +2,14 @@
 
 /// A search term: a word or part of a word.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Sought {
+pub struct SearchTerm {
     /// The [folded](crate::fold) term.
     written: String,
     /// The term's phonetic form in Latin letters.
     sound: String,
 }
 
-impl Sought {
+impl SearchTerm {
     /// Creates a search term from user input.
     pub fn new(word: &str) -> Self {
         let written = crate::fold(word);
@@ -90,17 +90,17 @@ mod tests {
             ("Oksana (VIP)", &["vip)", "оксана"]),
         ] {
             for word in words {
-                assert!(Sought::new(word).is_in(&crate::fold(name)), "{word} in {name}");
+                assert!(SearchTerm::new(word).is_in(&crate::fold(name)), "{word} in {name}");
             }
         }
     }
 
     #[test]
     fn latin_terms_match_latin_text_literally() {
-        assert!(!Sought::new("gold").is_in("on hold"));
-        assert!(!Sought::new("yes").is_in("ies"));
-        assert!(!Sought::new("ь").is_in("anna"));
-        assert!(Sought::new("").is_in("anna"));
-        assert!(Sought::new("0138").is_in("+380441230138"));
+        assert!(!SearchTerm::new("gold").is_in("on hold"));
+        assert!(!SearchTerm::new("yes").is_in("ies"));
+        assert!(!SearchTerm::new("ь").is_in("anna"));
+        assert!(SearchTerm::new("").is_in("anna"));
+        assert!(SearchTerm::new("0138").is_in("+380441230138"));
     }
 }

@@ -14,7 +14,7 @@ use rustix::termios::tcgetpgrp;
 use crate::tr;
 
 /// Prompt timeout, in seconds.
-const ANSWER_S: i64 = 60;
+const PROMPT_TIMEOUT_S: i64 = 60;
 /// Maximum length of an answer, in bytes.
 const ANSWER_BYTES_MAX: u64 = 4_096;
 
@@ -28,12 +28,12 @@ pub fn ask_typist(question: &str) -> io::Result<String> {
     let input = io::stdin();
     let mut answer = String::new();
     // Input that is already pending is not an answer but the next command of a pasted text.
-    if !io::stderr().is_terminal() || !is_typed(&input) || has_input(&input, 0) {
+    if !io::stderr().is_terminal() || !is_interactive(&input) || has_input(&input, 0) {
         return Ok(answer);
     }
     eprintln!("{}", tr!("Without an answer, the command goes on after a minute."));
     eprint!("{question} ");
-    if has_input(&input, ANSWER_S) {
+    if has_input(&input, PROMPT_TIMEOUT_S) {
         input.lock().take(ANSWER_BYTES_MAX).read_line(&mut answer)?;
     }
     if !answer.ends_with('\n') {
@@ -48,7 +48,7 @@ pub fn ask_typist(question: &str) -> io::Result<String> {
 /// Job control gives such a command its own foreground process group, whereas a script's commands
 /// stay in the script's group. A program that opens a terminal for a single command makes that
 /// command a session leader.
-fn is_typed(terminal: impl AsFd) -> bool {
+fn is_interactive(terminal: impl AsFd) -> bool {
     let group = getpgrp();
     group == getpid()
         && getsid(None).is_ok_and(|session| session != group)
@@ -72,9 +72,9 @@ mod tests {
         let (reader, mut writer) = io::pipe().expect("a pipe");
         assert!(!has_input(&reader, 0));
         writer.write_all(b"none\n").expect("a reader");
-        assert!(has_input(&reader, ANSWER_S));
+        assert!(has_input(&reader, PROMPT_TIMEOUT_S));
         let (reader, writer) = io::pipe().expect("a pipe");
         drop(writer);
-        assert!(has_input(&reader, ANSWER_S), "the end of the input is an answer, too");
+        assert!(has_input(&reader, PROMPT_TIMEOUT_S), "the end of the input is an answer, too");
     }
 }

@@ -8,10 +8,10 @@ use fluent_bundle::FluentValue;
 use crate::bundle::{Message, translation};
 
 /// Named arguments.
-type Values<'a> = [(&'static str, &'a dyn Display)];
+type NamedArgs<'a> = [(&'static str, &'a dyn Display)];
 
 /// Translates `text` and fills in its arguments.
-pub fn filled(text: &'static str, values: &Values<'_>) -> String {
+pub fn filled(text: &'static str, values: &NamedArgs<'_>) -> String {
     match translation(text) {
         Some(message) => translated(&message, values, None),
         None => fill(text, values),
@@ -24,7 +24,7 @@ pub fn counted<N>(
     one: &'static str,
     many: &'static str,
     (name, count): (&'static str, N),
-    values: &Values<'_>,
+    values: &NamedArgs<'_>,
 ) -> String
 where
     N: Copy + Display + From<u8> + Into<FluentValue<'static>> + PartialEq,
@@ -40,14 +40,14 @@ where
 
 fn translated(
     message: &Message,
-    values: &Values<'_>,
+    values: &NamedArgs<'_>,
     count: Option<(&'static str, FluentValue<'_>)>,
 ) -> String {
     let values: Vec<_> = values.iter().map(|(name, value)| (*name, value.to_string())).collect();
     message.with(&values, count)
 }
 
-fn fill(text: &str, values: &Values<'_>) -> String {
+fn fill(text: &str, values: &NamedArgs<'_>) -> String {
     let mut filled = String::with_capacity(2 * text.len());
     for (at, part) in text.split(['{', '}']).enumerate() {
         match values.iter().find(|(name, _)| at % 2 == 1 && *name == part) {
@@ -60,13 +60,14 @@ fn fill(text: &str, values: &Values<'_>) -> String {
 }
 
 /// Returns whether the placeholders in `text` are exactly `names`. Evaluated at compile time.
-pub const fn has_values(text: &str, names: &[&str]) -> bool {
+pub const fn has_exact_placeholders(text: &str, names: &[&str]) -> bool {
     let text = text.as_bytes();
     let (mut at, mut found) = (0, 0_u64);
     while at < text.len() {
         if text[at] == b'{' {
             let mut name = 0;
-            while name < names.len() && !is_named(text, at + 1, names[name].as_bytes()) {
+            while name < names.len() && !is_placeholder_named(text, at + 1, names[name].as_bytes())
+            {
                 name += 1;
             }
             if name == names.len() {
@@ -80,7 +81,7 @@ pub const fn has_values(text: &str, names: &[&str]) -> bool {
 }
 
 /// Returns whether the placeholder starting at `begin` is `name`.
-const fn is_named(text: &[u8], begin: usize, name: &[u8]) -> bool {
+const fn is_placeholder_named(text: &[u8], begin: usize, name: &[u8]) -> bool {
     let end = begin + name.len();
     if end >= text.len() || text[end] != b'}' {
         return false;
@@ -99,11 +100,16 @@ mod tests {
     #[test]
     fn placeholders_must_match_arguments_exactly() {
         let text = "{site} has {count} agents; {site} is lost";
-        assert!(has_values(text, &["count", "site"]) && has_values("none", &[]));
+        assert!(
+            has_exact_placeholders(text, &["count", "site"]) && has_exact_placeholders("none", &[])
+        );
         for others in [&["site"][..], &["count", "sit"], &["count", "site", "node"]] {
-            assert!(!has_values(text, others), "{others:?}");
+            assert!(!has_exact_placeholders(text, others), "{others:?}");
         }
-        assert!(!has_values("{{site}}", &["site"]) && !has_values("{site", &["site"]));
+        assert!(
+            !has_exact_placeholders("{{site}}", &["site"])
+                && !has_exact_placeholders("{site", &["site"])
+        );
         let values: [(&str, &dyn Display); 2] = [("site", &"{count}"), ("count", &7)];
         assert_eq!(fill(text, &values), "{count} has 7 agents; {count} is lost");
     }

@@ -30,7 +30,7 @@ use acd::time::{LogTime, Millis};
 use acd::way::{Happened, Moment, Plain};
 use node::seams::RealDisk;
 use node::storage::records::{
-    By, LoggedRecord, Query, RECORD_FOLDER, RecordStore, SORTED_FOLDER, SortedIndex,
+    By, LoggedRecord, Query, RECORD_DIR, RecordStore, SORTED_INDEX_DIR, SortedIndex,
 };
 use rustix::fs::{Advice, fadvise};
 
@@ -154,7 +154,7 @@ fn tend(store: &RecordStore) {
 }
 
 fn files(folder: &Path) -> Vec<PathBuf> {
-    let folders = [RECORD_FOLDER, SORTED_FOLDER].map(|name| folder.join(name));
+    let folders = [RECORD_DIR, SORTED_INDEX_DIR].map(|name| folder.join(name));
     let files = folders.iter().filter_map(|folder| folder.read_dir().ok()).flatten();
     files.map(|file| file.expect("a file").path()).collect()
 }
@@ -190,9 +190,9 @@ fn main() {
     println!(
         "{records} records: {:.0} B each, their index {:.0} B each in {} files; written in {:.1} µs each, \
          {:.1} with merging",
-        each(machine::bytes_under(&folder.join(RECORD_FOLDER))),
-        each(machine::bytes_under(&folder.join(SORTED_FOLDER))),
-        folder.join(SORTED_FOLDER).read_dir().expect("the index").count(),
+        each(machine::bytes_under(&folder.join(RECORD_DIR))),
+        each(machine::bytes_under(&folder.join(SORTED_INDEX_DIR))),
+        folder.join(SORTED_INDEX_DIR).read_dir().expect("the index").count(),
         micros(writing),
         micros(begin.elapsed()),
     );
@@ -238,7 +238,7 @@ fn main() {
     if records > RECORDS {
         return; // That would take many minutes.
     }
-    std::fs::remove_dir_all(folder.join(SORTED_FOLDER)).expect("the index");
+    std::fs::remove_dir_all(folder.join(SORTED_INDEX_DIR)).expect("the index");
     let store = open(folder);
     let begin = Instant::now();
     tend(&store);

@@ -33,7 +33,7 @@ use bed::{ADMIN, Bed, machine};
 use month::{Plan, play, requests};
 use node::seams::RealDisk;
 use node::storage::records::{
-    Expiry, RECORD_FOLDER, RecordStore, SORTED_FOLDER, SortedIndex, Unrecorded,
+    Expiry, RECORD_DIR, RecordStore, SORTED_INDEX_DIR, SortedIndex, Unrecorded,
 };
 use proto::api::v1 as api;
 use proto::api::v1::reads_client::ReadsClient;
@@ -70,8 +70,8 @@ fn main() {
         "{contacts} contacts in {DAYS} days, played in {:.0} s: records {:.0} B each, \
          their index {:.0} B each",
         begin.elapsed().as_secs_f64(),
-        each(RECORD_FOLDER),
-        each(SORTED_FOLDER),
+        each(RECORD_DIR),
+        each(SORTED_INDEX_DIR),
     );
 
     let node = bed.start(1, None);
@@ -200,6 +200,6 @@ fn say_counters(data: &Path) {
         rows[1].len(),
         each(0),
         rows[0].len(),
-        machine::bytes_under(&data.join(RECORD_FOLDER)) as f64 / 1e3 / DAYS as f64,
+        machine::bytes_under(&data.join(RECORD_DIR)) as f64 / 1e3 / DAYS as f64,
     );
 }

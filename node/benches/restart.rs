@@ -22,9 +22,9 @@ use node::config::LogSettings;
 use node::raft::LogId;
 use node::replica::{Applied, Observer};
 use node::storage::FileLog;
-use node::storage::log::LOG_FOLDER;
-use node::storage::records::SORTED_FOLDER;
-use node::storage::snapshots::SNAPSHOT_FOLDER;
+use node::storage::log::LOG_DIR;
+use node::storage::records::SORTED_INDEX_DIR;
+use node::storage::snapshots::SNAPSHOT_DIR;
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
@@ -144,7 +144,7 @@ fn tails() -> Vec<u64> {
 }
 
 fn log_bytes(bed: &Bed) -> u64 {
-    machine::bytes_under(&bed.data(1).root().join(LOG_FOLDER))
+    machine::bytes_under(&bed.data(1).root().join(LOG_DIR))
 }
 
 /// Starts a node with automatic snapshots disabled.
@@ -154,8 +154,8 @@ fn begin(bed: &Bed) -> Running {
 
 fn restarts(bed: &Bed, runtime: &tokio::runtime::Runtime, maker: &mut Maker, what: &str) {
     let root = bed.data(1).root().to_owned();
-    let snapshot = machine::bytes_under(&root.join(SNAPSHOT_FOLDER));
-    let index = machine::bytes_under(&root.join(SORTED_FOLDER));
+    let snapshot = machine::bytes_under(&root.join(SNAPSHOT_DIR));
+    let index = machine::bytes_under(&root.join(SORTED_INDEX_DIR));
     let mb = |bytes: u64| bytes / 1_000_000;
     println!("log {} MB, snapshot {} MB, index {} MB", mb(log_bytes(bed)), mb(snapshot), mb(index));
     for _ in 0..STARTS {

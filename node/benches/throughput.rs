@@ -21,8 +21,8 @@ use std::time::Duration;
 use bed::client::Client;
 use bed::load::{DESIGN, Maker, fill};
 use bed::{Bed, Running, machine};
-use node::storage::log::LOG_FOLDER;
-use node::storage::records::RECORD_FOLDER;
+use node::storage::log::LOG_DIR;
+use node::storage::records::RECORD_DIR;
 
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
@@ -112,5 +112,5 @@ async fn row(
 fn say_files(bed: &Bed, leader: &Running) {
     let folder = bed.data(leader.node.number()).root().to_owned();
     let of = |name: &str| machine::bytes_under(&folder.join(name)) / 1_000_000;
-    println!("log {} MB, records {} MB", of(LOG_FOLDER), of(RECORD_FOLDER));
+    println!("log {} MB, records {} MB", of(LOG_DIR), of(RECORD_DIR));
 }

@@ -21,7 +21,7 @@ pub fn make(path: &Path) -> io::Result<()> {
 /// other users.
 ///
 /// Group permissions still follow the inherited umask, such as a service's `UMask=`.
-pub fn keep_files_private() {
+pub fn restrict_umask() {
     // The current umask can be read only by replacing it.
     let asked = rustix::process::umask(Mode::RWXG | Mode::RWXO);
     rustix::process::umask(asked | Mode::RWXO);
@@ -51,7 +51,7 @@ pub fn is_empty(path: &Path, but: &[&str]) -> io::Result<bool> {
 /// private directory, such as the service account's.
 ///
 /// That user's node would be unable to read files written by this process.
-pub fn is_of_another_user(path: &Path) -> bool {
+pub fn is_foreign_owned(path: &Path) -> bool {
     let is_others = |found: &Metadata| found.uid() != rustix::process::geteuid().as_raw();
     match fs::metadata(path) {
         Ok(found) => is_others(&found),
@@ -81,7 +81,7 @@ mod tests {
     #[test]
     fn umask_keeps_group_permissions() {
         let before = rustix::process::umask(Mode::WGRP);
-        keep_files_private();
+        restrict_umask();
         assert_eq!(rustix::process::umask(before), Mode::WGRP | Mode::RWXO);
     }
 
@@ -99,8 +99,8 @@ mod tests {
     #[test]
     fn directory_of_another_user_is_detected() {
         let own = tempfile::tempdir().unwrap();
-        assert!(!is_of_another_user(own.path()));
-        assert!(!is_of_another_user(&own.path().join("none")));
+        assert!(!is_foreign_owned(own.path()));
+        assert!(!is_foreign_owned(&own.path().join("none")));
         // Only root can change a directory's owner; for other users, `/` is already foreign.
         let foreign = match rustix::process::geteuid().is_root() {
             true => {
@@ -110,9 +110,9 @@ mod tests {
             }
             false => Path::new("/"),
         };
-        assert!(is_of_another_user(foreign));
+        assert!(is_foreign_owned(foreign));
         // The temporary directory is private, whereas `/` is not.
         let within = foreign.join("none").join("deeper");
-        assert_eq!(is_of_another_user(&within), foreign != Path::new("/"));
+        assert_eq!(is_foreign_owned(&within), foreign != Path::new("/"));
     }
 }

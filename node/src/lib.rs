@@ -71,7 +71,7 @@ pub mod streams;
 pub mod submit;
 pub mod tally;
 
-pub use assemble::{Deps, IslandFolder, IslandFolders, StartError};
+pub use assemble::{Deps, IslandDir, IslandDirs, StartError};
 pub use node::{Freshness, Load, Node, Role};
 pub use read_index::ReadError;
 pub use runtime::TokioRuntime;

@@ -15,31 +15,31 @@ use tokio::sync::Semaphore;
 use crate::drill::Fence;
 use crate::leader::{Leadership, last_answer};
 use crate::log_time::LogClock;
-use crate::peers::{Directory, Neighbours, OwnVitals, Vitals};
+use crate::peers::{Directory, OwnVitals, PeerProbes, Vitals};
 use crate::raft::NodeId;
 use crate::read_index::{ReadError, ReadIndex};
 use crate::replica::{Raft, State, View};
-use crate::rpc::RpcTally;
+use crate::rpc::RpcStats;
 use crate::shutdown::Shutdown;
 use crate::storage::events::EventStore;
-use crate::storage::reads::ReadTraces;
+use crate::storage::reads::ReadAuditOutbox;
 use crate::storage::records::RecordStore;
 use crate::storage::screens::ScreenStore;
 use crate::streams::Streams;
-use crate::submit::{Answer, CommandRouter, Inbox, SubmitTally, Submitted};
+use crate::submit::{Answer, CommandRouter, Inbox, SubmitStats, Submitted};
 
 /// Polling interval during shutdown.
-const LOOK_EVERY: Duration = Duration::from_millis(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(10);
 /// How long a stopping node waits for a leadership transfer, and for pending commands.
-const HAND_OVER: Duration = Duration::from_secs(1);
+const SHUTDOWN_STEP_TIMEOUT: Duration = Duration::from_secs(1);
 /// How long a stopping node waits for its island, which shuts down the same way.
-const ISLAND_STOPS_WITHIN: Duration = Duration::from_secs(5);
+const ISLAND_STOP_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Maximum lag of an up-to-date replica: the number of entries that can be in flight.
-pub(crate) const LAG_USUAL: u64 = 32;
+pub(crate) const NORMAL_LAG_MAX: u64 = 32;
 
 /// Minimum time without confirmation before a node reports quorum loss. Longer than an election.
-const QUORUM_LOST_AFTER_MIN: Duration = Duration::from_secs(3);
+const QUORUM_LOSS_TIMEOUT_MIN: Duration = Duration::from_secs(3);
 
 /// A node's Raft role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -90,13 +90,13 @@ pub(crate) struct Inner<RT: AsyncRuntime> {
     pub(crate) router: CommandRouter<RT>,
     pub(crate) clock: LogClock<RT>,
     pub(crate) directory: Directory,
-    pub(crate) neighbours: Neighbours,
+    pub(crate) neighbours: PeerProbes,
     pub(crate) lead: Leadership<RT>,
     pub(crate) records: Arc<RecordStore>,
     pub(crate) events: Arc<EventStore>,
     pub(crate) screens: Arc<ScreenStore>,
-    pub(crate) traces: Arc<ReadTraces>,
-    pub(crate) rpc: Arc<RpcTally>,
+    pub(crate) traces: Arc<ReadAuditOutbox>,
+    pub(crate) rpc: Arc<RpcStats>,
     pub(crate) inbox: Arc<Inbox>,
     /// One permit per in-flight entry. All are available when the node is idle.
     pub(crate) places: Arc<Semaphore>,
@@ -158,7 +158,7 @@ impl<RT: AsyncRuntime> Node<RT> {
 
     /// Returns whether a quorum last confirmed `age` ago still counts as available.
     pub fn is_quorum_recent(&self, age: Option<Duration>) -> bool {
-        age.is_some_and(|age| age <= QUORUM_LOST_AFTER_MIN.max(2 * self.inner.lead.silence))
+        age.is_some_and(|age| age <= QUORUM_LOSS_TIMEOUT_MIN.max(2 * self.inner.lead.silence))
     }
 
     /// Returns whether this node leads a quorum or follows a leader that does.
@@ -171,9 +171,9 @@ impl<RT: AsyncRuntime> Node<RT> {
     /// Entries can be half a minute apart when the centre is idle, so this advances with each
     /// quorum confirmation. It stops on a partitioned, lagging or halted node, which cannot know
     /// which contacts are still waiting. `known` must be read before the view is taken.
-    pub fn holds_until(&self, known: Freshness, centre: &Centre) -> LogTime {
+    pub fn current_as_of(&self, known: Freshness, centre: &Centre) -> LogTime {
         let entry = centre.now();
-        let keeps_up = known.lag <= LAG_USUAL && self.inner.state.halted().is_none();
+        let keeps_up = known.lag <= NORMAL_LAG_MAX && self.inner.state.halted().is_none();
         // In a replay, clients control log time.
         let heard = known.heard.filter(|_| keeps_up && !centre.is_replay());
         heard.map_or(entry, |heard| heard.max(entry))
@@ -249,7 +249,7 @@ impl<RT: AsyncRuntime> Node<RT> {
     }
 
     /// Returns the peers' latest status reports: clocks, log positions and disks.
-    pub fn neighbours(&self) -> &Neighbours {
+    pub fn neighbours(&self) -> &PeerProbes {
         &self.inner.neighbours
     }
 
@@ -268,7 +268,7 @@ impl<RT: AsyncRuntime> Node<RT> {
     }
 
     /// Returns the pending audit entries for reads of customer data.
-    pub(crate) fn traces(&self) -> &Arc<ReadTraces> {
+    pub(crate) fn traces(&self) -> &Arc<ReadAuditOutbox> {
         &self.inner.traces
     }
 
@@ -283,7 +283,7 @@ impl<RT: AsyncRuntime> Node<RT> {
     }
 
     /// Returns log time as this node would set it from its own wall clock, without a quorum.
-    pub(crate) fn time_alone(&self) -> LogTime {
+    pub(crate) fn local_log_time(&self) -> LogTime {
         let clock = &self.inner.clock;
         clock.correction(clock.wall_ms()).unwrap_or_else(|| clock.reading())
     }
@@ -300,11 +300,11 @@ impl<RT: AsyncRuntime> Node<RT> {
     }
 
     /// Returns outcome counters for the commands received by this node.
-    pub fn commands(&self) -> &SubmitTally {
+    pub fn commands(&self) -> &SubmitStats {
         self.inner.router.tally()
     }
 
-    pub fn rpc(&self) -> &RpcTally {
+    pub fn rpc(&self) -> &RpcStats {
         &self.inner.rpc
     }
 
@@ -338,35 +338,35 @@ impl<RT: AsyncRuntime> Node<RT> {
             && let Some(to) = self.inner.lead.successor()
         {
             // Shut down even if the transfer fails.
-            let _ = self.hand_over_to(to).await;
+            let _ = self.transfer_leadership_to(to).await;
         }
         self.inner.streams.close().await;
         self.inner.inbox.close();
         // Give pending commands a bounded time to complete.
-        let _ = RT::timeout(HAND_OVER, self.settled()).await;
+        let _ = RT::timeout(SHUTDOWN_STEP_TIMEOUT, self.wait_until_idle()).await;
         // End watches while their connections are still open.
         self.inner.state.close();
-        RT::sleep(LOOK_EVERY).await;
+        RT::sleep(POLL_INTERVAL).await;
         self.inner.shutdown.pull();
-        let _ = RT::timeout(ISLAND_STOPS_WITHIN, self.inner.shutdown.released()).await;
+        let _ = RT::timeout(ISLAND_STOP_TIMEOUT, self.inner.shutdown.released()).await;
         if let Err(error) = self.inner.raft.shutdown().await {
             tracing::error!(%error, "Raft did not end well");
         }
     }
 
     /// Waits until no command is queued or in flight.
-    async fn settled(&self) {
+    async fn wait_until_idle(&self) {
         let Inner { inbox, places, places_max, .. } = &*self.inner;
         while !inbox.is_empty() || places.available_permits() < *places_max {
-            RT::sleep(LOOK_EVERY).await;
+            RT::sleep(POLL_INTERVAL).await;
         }
         // Allow time for the answers to be sent.
-        RT::sleep(LOOK_EVERY).await;
+        RT::sleep(POLL_INTERVAL).await;
     }
 
     /// Transfers leadership, blocking writes in the meantime. Returns whether this node's
     /// leadership ended within one second.
-    pub async fn hand_over_to(&self, to: NodeId) -> bool {
-        self.inner.lead.hand_over(to, HAND_OVER).await
+    pub async fn transfer_leadership_to(&self, to: NodeId) -> bool {
+        self.inner.lead.hand_over(to, SHUTDOWN_STEP_TIMEOUT).await
     }
 }

@@ -18,7 +18,7 @@ use std::time::Duration;
 pub const EXIT_CODE: i32 = 4;
 /// Time allowed for flushing the log (up to half of it) and printing the final messages. The output
 /// may have no reader, and a backtrace takes seconds.
-const END_WITHIN: Duration = Duration::from_secs(10);
+const EXIT_TIMEOUT: Duration = Duration::from_secs(10);
 /// Name prefixes of `sled`'s threads.
 const SLED_THREADS: [&str; 2] = ["sled", "log flusher"];
 
@@ -32,7 +32,7 @@ thread_local! {
 /// # Errors
 ///
 /// Returns the panic payload if `work` panicked.
-pub fn contain<T>(work: impl FnOnce() -> T) -> thread::Result<T> {
+pub fn contain_panic<T>(work: impl FnOnce() -> T) -> thread::Result<T> {
     let before = CONTAINED.replace(true);
     let result = panic::catch_unwind(AssertUnwindSafe(work));
     CONTAINED.set(before);
@@ -43,13 +43,13 @@ pub fn contain<T>(work: impl FnOnce() -> T) -> thread::Result<T> {
 ///
 /// The hook calls `end_log`, then prints the panic message and `last_words` to standard error. If
 /// the output blocks, the process exits after a timeout.
-pub fn end_the_process(end_log: fn(), last_words: impl Fn() -> String + Send + Sync + 'static) {
+pub fn install_panic_hook(end_log: fn(), last_words: impl Fn() -> String + Send + Sync + 'static) {
     let tell = panic::take_hook();
     panic::set_hook(Box::new(move |panic| {
         if is_contained() {
             return tell(panic);
         }
-        end_soon(EXIT_CODE);
+        exit_after_timeout(EXIT_CODE);
         end_log();
         tell(panic);
         eprintln!("{}", last_words());
@@ -57,11 +57,11 @@ pub fn end_the_process(end_log: fn(), last_words: impl Fn() -> String + Send + S
     }));
 }
 
-/// Exits the process after `END_WITHIN`, in case writing its final messages blocks.
+/// Exits the process after `EXIT_TIMEOUT`, in case writing its final messages blocks.
 #[expect(clippy::disallowed_methods, reason = "the runtime may be what failed")]
-pub(crate) fn end_soon(exit_code: i32) {
+pub(crate) fn exit_after_timeout(exit_code: i32) {
     let end = move || {
-        thread::sleep(END_WITHIN);
+        thread::sleep(EXIT_TIMEOUT);
         std::process::exit(exit_code)
     };
     // If the thread cannot be spawned, the exit blocks until the output is read.

@@ -11,7 +11,7 @@ use openraft_rt::AsyncRuntime;
 use tokio::sync::Notify;
 
 /// The pause between two read-index requests.
-const CHECK_EVERY: Duration = Duration::from_secs(1);
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// The timeout of a read-index request: one round trip to the leader, and one from the leader to its quorum.
 const CHECK_TIMEOUT: Duration = Duration::from_secs(2);
 
@@ -43,7 +43,7 @@ impl QuorumCheck {
             self.needed.notified().await;
             let is_granted = RT::timeout(CHECK_TIMEOUT, read_index()).await.unwrap_or(false);
             self.has_failed.store(!is_granted, Ordering::Relaxed);
-            RT::sleep(CHECK_EVERY).await;
+            RT::sleep(CHECK_INTERVAL).await;
         }
     }
 }
@@ -71,7 +71,7 @@ mod tests {
         assert!(!check.on_append(None), "the leader refused the read index");
 
         is_granted.store(true, Ordering::Relaxed);
-        tokio::time::advance(2 * CHECK_EVERY).await;
+        tokio::time::advance(2 * CHECK_INTERVAL).await;
         assert!(poll!(&mut polling).is_pending());
         assert!(check.on_append(None));
     }

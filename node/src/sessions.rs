@@ -26,30 +26,30 @@ use crate::seams::WallClock;
 const PREFIX: &str = "qs_";
 /// The prefix of SSH login secrets. Only these can open a connection without a certificate, because
 /// they never leave the nodes' machines, whereas web sessions live in browsers.
-const VISIT_PREFIX: &str = "qv_";
+const SSH_LOGIN_PREFIX: &str = "qv_";
 /// Number of random bytes in a secret. 160 bits cannot be guessed.
 const SECRET_BYTES: usize = 20;
 /// Timeout for the quorum read that checks whether a session was just created on another node.
-const MAJORITY_WITHIN: Duration = Duration::from_millis(800);
+const QUORUM_READ_TIMEOUT: Duration = Duration::from_millis(800);
 
 /// Generates the secret for a new session.
 pub fn new_secret<RT: AsyncRuntime>() -> String {
-    draw::<RT>(PREFIX)
+    generate_secret::<RT>(PREFIX)
 }
 
 /// Generates the secret for a new SSH login.
-pub fn new_visit_secret<RT: AsyncRuntime>() -> String {
-    draw::<RT>(VISIT_PREFIX)
+pub fn new_ssh_login_secret<RT: AsyncRuntime>() -> String {
+    generate_secret::<RT>(SSH_LOGIN_PREFIX)
 }
 
-fn draw<RT: AsyncRuntime>(prefix: &str) -> String {
+fn generate_secret<RT: AsyncRuntime>(prefix: &str) -> String {
     let bytes: [u8; SECRET_BYTES] = RT::thread_rng().random();
     format!("{prefix}{}", BASE32_NOPAD.encode(&bytes).to_ascii_lowercase())
 }
 
 /// Returns whether `secret` belongs to an SSH login.
-pub fn is_visit_secret(secret: &str) -> bool {
-    secret.starts_with(VISIT_PREFIX)
+pub fn is_ssh_login_secret(secret: &str) -> bool {
+    secret.starts_with(SSH_LOGIN_PREFIX)
 }
 
 /// Returns whether `secret` is a session secret rather than an API key.
@@ -111,16 +111,17 @@ impl<RT: AsyncRuntime> Sessions<RT> {
         }
         // The session may have just been created on another node, or this node may have just
         // started.
-        let is_current =
-            RT::timeout(MAJORITY_WITHIN, self.node.catch_up()).await.is_ok_and(|view| view.is_ok());
+        let is_current = RT::timeout(QUORUM_READ_TIMEOUT, self.node.catch_up())
+            .await
+            .is_ok_and(|view| view.is_ok());
         self.known(key).ok_or_else(|| match is_current {
             true => Status::unauthenticated("this session is over"),
-            false => unconfirmed(),
+            false => unconfirmed_session_status(),
         })
     }
 }
 
 /// Returns the status for a call whose session has not been confirmed by a quorum.
-pub fn unconfirmed() -> Status {
+pub fn unconfirmed_session_status() -> Status {
     not_done("no majority says now whether this session is good; try again")
 }

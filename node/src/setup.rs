@@ -5,7 +5,9 @@ use std::path::{Path, PathBuf};
 
 use crate::config::{ConfigError, NodeConfig};
 use crate::explain::{Explain, Explanation};
-use crate::founding::{CONFIG_FILE, FOUNDED_FILE, FOUNDING_FILE, Founding, IDENTITY_FILE};
+use crate::founding::{
+    BOOTSTRAP_DONE_FILE, BootstrapConfig, CONFIG_FILE, FOUNDING_FILE, IDENTITY_FILE,
+};
 use crate::identity::{Identity, IdentityError};
 use crate::joining::{JOINED_FILE, JoinedRecord};
 use language::tr;
@@ -17,7 +19,7 @@ pub struct Setup {
     pub config: NodeConfig,
     pub identity: Identity,
     /// The bootstrap configuration, if this node has yet to bootstrap the cluster.
-    pub founding: Option<Founding>,
+    pub founding: Option<BootstrapConfig>,
     /// The members learnt when joining, if this is not a bootstrap node.
     pub joined: Option<JoinedRecord>,
 }
@@ -28,7 +30,7 @@ pub enum SetupError {
     Config(#[from] ConfigError),
     Identity(#[from] IdentityError),
     /// The node has already bootstrapped its cluster.
-    FoundedBefore,
+    AlreadyBootstrapped,
     /// Two files in the directory contradict each other.
     Mismatch {
         what: String,
@@ -40,7 +42,7 @@ impl Explain for SetupError {
         match self {
             Self::Config(error) => error.explain(),
             Self::Identity(error) => error.explain(),
-            Self::FoundedBefore => Explanation::new(
+            Self::AlreadyBootstrapped => Explanation::new(
                 "E-FOUNDED-BEFORE",
                 "this node does not start",
                 "founding.done.toml says that it has founded its cluster, and founding.toml would \
@@ -58,7 +60,7 @@ impl Explain for SetupError {
 }
 
 /// Maps a missing file to `None`.
-fn if_there<T>(read: Result<T, ConfigError>) -> Result<Option<T>, ConfigError> {
+fn none_if_missing<T>(read: Result<T, ConfigError>) -> Result<Option<T>, ConfigError> {
     match read {
         Ok(read) => Ok(Some(read)),
         Err(ConfigError::File { error, .. }) if error.kind() == ErrorKind::NotFound => Ok(None),
@@ -75,11 +77,11 @@ impl Setup {
         let config = NodeConfig::load(&folder.join(CONFIG_FILE))?;
         let identity = Identity::load(&folder.join(IDENTITY_FILE))?;
         identity.check(now_ms)?;
-        let founding = if_there(Founding::load(&folder.join(FOUNDING_FILE)))?;
-        if founding.is_some() && folder.join(FOUNDED_FILE).exists() {
-            return Err(SetupError::FoundedBefore);
+        let founding = none_if_missing(BootstrapConfig::load(&folder.join(FOUNDING_FILE)))?;
+        if founding.is_some() && folder.join(BOOTSTRAP_DONE_FILE).exists() {
+            return Err(SetupError::AlreadyBootstrapped);
         }
-        let joined = if_there(JoinedRecord::load(&folder.join(JOINED_FILE)))?;
+        let joined = none_if_missing(JoinedRecord::load(&folder.join(JOINED_FILE)))?;
         let setup = Self { folder: folder.to_owned(), config, identity, founding, joined };
         setup.check()?;
         Ok(setup)

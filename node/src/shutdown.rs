@@ -17,15 +17,15 @@ pub struct Shutdown {
 struct Shared {
     has_come: AtomicBool,
     waiters: Notify,
-    /// Number of outstanding `HoldUp` guards.
+    /// Number of outstanding `ShutdownGuard` guards.
     held_up: AtomicUsize,
     released: Notify,
 }
 
 /// A guard that delays the completion of shutdown until dropped.
-pub struct HoldUp(Shutdown);
+pub struct ShutdownGuard(Shutdown);
 
-impl Drop for HoldUp {
+impl Drop for ShutdownGuard {
     fn drop(&mut self) {
         self.0.shared.held_up.fetch_sub(1, Ordering::AcqRel);
         self.0.shared.released.notify_waiters();
@@ -55,12 +55,12 @@ impl Shutdown {
 
     /// Returns a guard that delays the node's exit, for work that must finish after shutdown has
     /// begun.
-    pub fn hold_up(&self) -> HoldUp {
+    pub fn delay_exit(&self) -> ShutdownGuard {
         self.shared.held_up.fetch_add(1, Ordering::AcqRel);
-        HoldUp(self.clone())
+        ShutdownGuard(self.clone())
     }
 
-    /// Waits until all `HoldUp` guards have been dropped.
+    /// Waits until all `ShutdownGuard` guards have been dropped.
     pub async fn released(&self) {
         loop {
             let mut released = pin!(self.shared.released.notified());

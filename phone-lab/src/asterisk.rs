@@ -20,18 +20,18 @@ use crate::audio;
 use crate::phone::Phone;
 
 /// Startup timeout. Asterisk normally starts in a second, but a busy machine may need longer.
-const BOOT: Duration = Duration::from_secs(120);
+const BOOT_TIMEOUT: Duration = Duration::from_secs(120);
 /// Polling interval for the Asterisk CLI.
-const LOOK_AGAIN: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// Host number of the first PSTN phone in an Asterisk's subnet.
-const CALLERS: u8 = 128;
+const FIRST_CALLER_HOST: u8 = 128;
 /// Host number of the first agent phone.
-const PHONES: u8 = 31;
+const FIRST_PHONE_HOST: u8 = 31;
 /// Number of log lines printed when a test fails.
 const LOG_LINES: usize = 150;
 
 /// The sample files that users install. Tests run with the same files.
-const SAMPLES: [(&str, &str); 3] = [
+const SAMPLE_FILES: [(&str, &str); 3] = [
     ("ari.conf", include_str!("../../deploy/asterisk/ari-quorumcall.conf")),
     ("extensions.conf", include_str!("../../deploy/asterisk/extensions-quorumcall.conf")),
     ("http.conf", include_str!("../../deploy/asterisk/http-quorumcall.conf")),
@@ -40,7 +40,7 @@ const SAMPLES: [(&str, &str); 3] = [
 const SAMPLE_PHONES: &str = include_str!("../../deploy/asterisk/pjsip-quorumcall.conf");
 
 /// Files that are created empty, because Asterisk complains if they are missing.
-const EMPTY: [&str; 9] = [
+const EMPTY_FILES: [&str; 9] = [
     "acl.conf",
     "ccss.conf",
     "cdr.conf",
@@ -59,7 +59,7 @@ pub(crate) fn missing() -> Option<String> {
 }
 
 /// Returns the reason that `.ci/install` recorded if Debian currently ships no Asterisk.
-pub(crate) fn not_in_debian() -> Option<String> {
+pub(crate) fn missing_package_reason() -> Option<String> {
     fs::read_to_string(root().with_extension("missing")).ok()
 }
 
@@ -79,11 +79,11 @@ fn documentation() -> io::Result<String> {
 }
 
 /// Removes old directories left behind by killed tests.
-fn remove_old(folders: &Path) {
-    const OLD: Duration = Duration::from_secs(24 * 3600);
+fn remove_stale_dirs(folders: &Path) {
+    const STALE_DIR_AGE: Duration = Duration::from_secs(24 * 3600);
     for folder in fs::read_dir(folders).into_iter().flatten().flatten() {
         let changed = folder.metadata().and_then(|found| found.modified());
-        if changed.is_ok_and(|at| at.elapsed().is_ok_and(|age| age > OLD)) {
+        if changed.is_ok_and(|at| at.elapsed().is_ok_and(|age| age > STALE_DIR_AGE)) {
             let _ = fs::remove_dir_all(folder.path()); // Another test may be removing it too.
         }
     }
@@ -129,10 +129,10 @@ impl Config {
             ("rtp.conf", include_str!("../etc/rtp.conf")),
             ("indications.conf", include_str!("../etc/indications.conf")),
         ];
-        for file in EMPTY {
+        for file in EMPTY_FILES {
             config = config.append(file, "");
         }
-        for (file, text) in lab.into_iter().chain(SAMPLES) {
+        for (file, text) in lab.into_iter().chain(SAMPLE_FILES) {
             let text = text.replace("NAME", name).replace("ADDRESS", &address);
             let text = text.replace("NETWORK", &format!("127.0.{network}"));
             // Fill in the placeholders, as a user would.
@@ -151,24 +151,24 @@ impl Config {
     /// for the device state `Stasis:ready-NAME`.
     pub fn phone(self, name: &str, number: &str) -> Self {
         let address = self.next_phone();
-        self.any_phone(name, number, &format!("contact = sip:{name}@{address}:5060"))
+        self.phone_with_contact(name, number, &format!("contact = sip:{name}@{address}:5060"))
     }
 
     /// Like [`phone`](Self::phone), but the phone is reachable only while registered
     /// ([`Phone::register`]).
     pub fn registering_phone(self, name: &str, number: &str) -> Self {
-        self.any_phone(name, number, "max_contacts = 1\nremove_existing = yes")
+        self.phone_with_contact(name, number, "max_contacts = 1\nremove_existing = yes")
     }
 
     fn next_phone(&self) -> IpAddr {
         assert!(
-            self.phones.len() < usize::from(CALLERS - PHONES),
+            self.phones.len() < usize::from(FIRST_CALLER_HOST - FIRST_PHONE_HOST),
             "an Asterisk has addresses for 97 phones"
         );
-        self.address(PHONES + self.phones.len() as u8)
+        self.address(FIRST_PHONE_HOST + self.phones.len() as u8)
     }
 
-    fn any_phone(mut self, name: &str, number: &str, contact: &str) -> Self {
+    fn phone_with_contact(mut self, name: &str, number: &str, contact: &str) -> Self {
         let address = self.next_phone();
         self.phones.push(name.to_owned());
         self.append(
@@ -277,9 +277,10 @@ impl Asterisk {
     /// Panics if the cache is not writable.
     pub fn set_up(config: Config) -> Self {
         let folders = root().join("tmp");
-        remove_old(&folders);
+        remove_stale_dirs(&folders);
         let folder = TempDir::with_prefix_in("lab-", folders).expect("the cache is writable");
-        let asterisk = Self { config, folder, process: None, callers: AtomicU8::new(CALLERS) };
+        let asterisk =
+            Self { config, folder, process: None, callers: AtomicU8::new(FIRST_CALLER_HOST) };
         asterisk.write_files().expect("the cache is writable");
         asterisk
     }
@@ -295,7 +296,10 @@ impl Asterisk {
         }
         fs::write(folder.join("data/documentation/core-en_US.xml"), documentation()?)?;
         for (file, text) in &self.config.files {
-            fs::write(folder.join("etc").join(file), text.replace("FOLDER", &self.inside("")))?;
+            fs::write(
+                folder.join("etc").join(file),
+                text.replace("FOLDER", &self.chroot_path("")),
+            )?;
         }
         fs::write(
             folder.join("music/music.ulaw"),
@@ -310,14 +314,18 @@ impl Asterisk {
     }
 
     /// Returns a path as seen inside the chroot.
-    fn inside(&self, path: &str) -> String {
+    fn chroot_path(&self, path: &str) -> String {
         let folder = self.folder.path().file_name().unwrap_or_default().to_string_lossy();
         format!("/tmp/{folder}{path}")
     }
 
     fn program(&self) -> Command {
         let mut program = Command::new("chroot");
-        program.arg(root()).args(["/usr/sbin/asterisk", "-C", &self.inside("/etc/asterisk.conf")]);
+        program.arg(root()).args([
+            "/usr/sbin/asterisk",
+            "-C",
+            &self.chroot_path("/etc/asterisk.conf"),
+        ]);
         program.stdin(Stdio::null());
         program
     }
@@ -342,11 +350,11 @@ impl Asterisk {
         while !socket.exists() || !self.cli("core waitfullybooted").contains("fully booted") {
             let ended = self.process.as_mut().and_then(|process| process.try_wait().ok().flatten());
             assert!(
-                ended.is_none() && began.elapsed() < BOOT,
+                ended.is_none() && began.elapsed() < BOOT_TIMEOUT,
                 "{} does not boot: {ended:?}",
                 self.config.name
             );
-            thread::sleep(LOOK_AGAIN);
+            thread::sleep(POLL_INTERVAL);
         }
     }
 
@@ -364,7 +372,7 @@ impl Asterisk {
     pub fn console(&self) -> PathBuf {
         let folder = self.folder.path().join("bin");
         fs::create_dir_all(&folder).expect("the cache is writable");
-        let (root, config) = (root(), self.inside("/etc/asterisk.conf"));
+        let (root, config) = (root(), self.chroot_path("/etc/asterisk.conf"));
         let text = format!(
             "#!/bin/sh\nexec chroot {} /usr/sbin/asterisk -C {config} \"$@\"\n",
             root.display()
@@ -393,14 +401,14 @@ impl Asterisk {
     /// # Panics
     ///
     /// Panics on timeout.
-    pub fn until_reaches(&self, name: &str) {
+    pub fn until_reachable(&self, name: &str) {
         /// Required number of consecutive successes. A qualify sent before the peer was up may
         /// still fail shortly afterwards.
-        const STEADY: usize = 10;
+        const SUCCESSES_MIN: usize = 10;
 
         let began = Instant::now();
         let mut answers = 0;
-        while answers < STEADY {
+        while answers < SUCCESSES_MIN {
             let contacts = self.cli("pjsip show contacts");
             if has_status(&contacts, name, "Avail") {
                 answers += 1;
@@ -408,12 +416,12 @@ impl Asterisk {
             }
             answers = 0;
             assert!(
-                began.elapsed() < BOOT,
+                began.elapsed() < BOOT_TIMEOUT,
                 "{} does not reach {name}:\n{contacts}",
                 self.config.name
             );
             self.cli(&format!("pjsip qualify {name}"));
-            thread::sleep(LOOK_AGAIN);
+            thread::sleep(POLL_INTERVAL);
         }
     }
 
@@ -422,11 +430,11 @@ impl Asterisk {
     /// # Panics
     ///
     /// Panics on timeout.
-    pub fn until_misses(&self, name: &str) {
+    pub fn until_unreachable(&self, name: &str) {
         let began = Instant::now();
         while !has_status(&self.cli("pjsip show contacts"), name, "Unavail") {
-            assert!(began.elapsed() < BOOT, "{} still reaches {name}", self.config.name);
-            thread::sleep(LOOK_AGAIN);
+            assert!(began.elapsed() < BOOT_TIMEOUT, "{} still reaches {name}", self.config.name);
+            thread::sleep(POLL_INTERVAL);
         }
     }
 
@@ -440,8 +448,8 @@ impl Asterisk {
         while !fs::read_to_string(self.folder.path().join("log/full"))
             .is_ok_and(|log| log.contains(text))
         {
-            assert!(began.elapsed() < BOOT, "{} does not log {text}", self.config.name);
-            thread::sleep(LOOK_AGAIN);
+            assert!(began.elapsed() < BOOT_TIMEOUT, "{} does not log {text}", self.config.name);
+            thread::sleep(POLL_INTERVAL);
         }
     }
 
@@ -478,7 +486,7 @@ impl Asterisk {
     pub fn phone(&self, name: &str) -> Phone {
         let number = self.config.phones.iter().position(|phone| phone == name);
         let number = number.unwrap_or_else(|| panic!("{} has no phone {name}", self.config.name));
-        Phone::new(name, self.config.address(PHONES + number as u8), self.sip())
+        Phone::new(name, self.config.address(FIRST_PHONE_HOST + number as u8), self.sip())
     }
 
     /// Switches on a PSTN phone. The first one also receives the calls to all external numbers.
@@ -497,7 +505,7 @@ impl Asterisk {
     }
 
     /// Returns the configuration directory.
-    pub fn etc(&self) -> PathBuf {
+    pub fn config_dir(&self) -> PathBuf {
         self.folder.path().join("etc")
     }
 

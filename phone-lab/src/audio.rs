@@ -18,25 +18,25 @@ pub(crate) const SAMPLES: usize = 160;
 /// Spacing between tones: one period per packet.
 const STEP_HZ: usize = 50;
 /// Tones used by single-tone voices: 300 to 1,750 Hz.
-const SINGLE: std::ops::Range<usize> = 6..36;
+const SINGLE_TONES: std::ops::Range<usize> = 6..36;
 /// Tones that the remaining voices use in pairs: 1,800 to 3,350 Hz, giving 496 pairs.
-const PAIRED: std::ops::Range<usize> = 36..68;
+const PAIRED_TONES: std::ops::Range<usize> = 36..68;
 /// Amplitude of a tone, out of 32,767. Six simultaneous voices do not clip.
 const AMPLITUDE: f32 = 5000.0;
 /// Detection threshold for a tone, well above G.711 quantisation noise.
-const AUDIBLE: f32 = 1000.0;
+const DETECTION_THRESHOLD: f32 = 1000.0;
 /// Number of consecutive packets that must agree before a voice counts as heard, since a packet at
 /// a transition contains parts of both sounds.
-const AGREEING: usize = 3;
+const AGREEING_PACKETS_MIN: usize = 3;
 /// A packet of silence.
-const SILENT: [u8; SAMPLES] = [0xff; SAMPLES];
+const SILENT_PACKET: [u8; SAMPLES] = [0xff; SAMPLES];
 /// Time without packets after which a stream counts as silent.
-const SILENCE: Duration = Duration::from_millis(300);
+const SILENCE_TIMEOUT: Duration = Duration::from_millis(300);
 
 /// RTP payload types.
 const PCMU: u8 = 0;
 const TELEPHONE_EVENT: u8 = 101;
-const KEYS: &[u8] = b"0123456789*#";
+const DTMF_DIGITS: &[u8] = b"0123456789*#";
 
 /// A set of tones, as a bit mask indexed by periods per packet.
 type Tones = u128;
@@ -46,12 +46,12 @@ static VOICES: Mutex<Vec<(String, Tones)>> = Mutex::new(Vec::new());
 
 /// Returns the tones of the voice with index `voice`.
 fn tones(voice: usize) -> Tones {
-    if voice < SINGLE.len() {
-        return 1 << (SINGLE.start + voice);
+    if voice < SINGLE_TONES.len() {
+        return 1 << (SINGLE_TONES.start + voice);
     }
-    let mut pair = voice - SINGLE.len();
-    for low in PAIRED {
-        let higher = PAIRED.end - 1 - low;
+    let mut pair = voice - SINGLE_TONES.len();
+    for low in PAIRED_TONES {
+        let higher = PAIRED_TONES.end - 1 - low;
         if pair < higher {
             return 1 << low | 1 << (low + 1 + pair);
         }
@@ -70,7 +70,7 @@ pub(crate) fn voice(name: &str) -> [u8; SAMPLES] {
         tones
     });
     drop(voices);
-    let each: Vec<_> = (0..PAIRED.end).filter(|tone| tones & (1 << tone) != 0).collect();
+    let each: Vec<_> = (0..PAIRED_TONES.end).filter(|tone| tones & (1 << tone) != 0).collect();
     std::array::from_fn(|sample| {
         let level = |tone| (TAU * (tone * sample % SAMPLES) as f32 / SAMPLES as f32).sin();
         let sum: f32 = each.iter().map(|&tone| level(tone)).sum();
@@ -81,7 +81,8 @@ pub(crate) fn voice(name: &str) -> [u8; SAMPLES] {
 /// Returns the audible tones in a packet.
 fn audible(samples: &[i16; SAMPLES]) -> Tones {
     let samples = samples.map(f32::from);
-    let tones = (SINGLE.start..PAIRED.end).filter(|&tone| strength(&samples, tone) > AUDIBLE);
+    let tones = (SINGLE_TONES.start..PAIRED_TONES.end)
+        .filter(|&tone| tone_amplitude(&samples, tone) > DETECTION_THRESHOLD);
     tones.fold(0, |tones, tone| tones | 1 << tone)
 }
 
@@ -95,7 +96,7 @@ fn names(audible: Tones) -> Vec<String> {
 }
 
 /// Measures the amplitude of a tone with the Goertzel algorithm.
-fn strength(samples: &[f32; SAMPLES], tone: usize) -> f32 {
+fn tone_amplitude(samples: &[f32; SAMPLES], tone: usize) -> f32 {
     let turn = 2.0 * (TAU * tone as f32 / SAMPLES as f32).cos();
     let (mut last, mut before) = (0.0, 0.0);
     for sample in samples {
@@ -162,7 +163,7 @@ impl Stream {
             packets: 0,
             keys: String::new(),
             voice,
-            heard: VecDeque::with_capacity(AGREEING),
+            heard: VecDeque::with_capacity(AGREEING_PACKETS_MIN),
             heard_at: Instant::now(),
             last_key: None,
             source,
@@ -175,19 +176,20 @@ impl Stream {
 
     /// Queues DTMF digits, each lasting `down` packets.
     pub fn press(&mut self, keys: &str, down: u16) {
-        let code = |key| KEYS.iter().position(|&known| known == key).expect("a key of a phone");
+        let code =
+            |key| DTMF_DIGITS.iter().position(|&known| known == key).expect("a key of a phone");
         self.to_press.extend(keys.bytes().map(|key| (code(key) as u8, down)));
     }
 
     /// Returns the packet to send in this 20 ms interval, if any.
     pub fn next(&mut self) -> Option<Vec<u8>> {
         /// Number of end-of-event packets per digit.
-        const RELEASE: u16 = 3;
+        const DTMF_END_PACKETS: u16 = 3;
         /// Gap between digits, in packets.
-        const PAUSE: u16 = 4;
+        const DTMF_GAP_PACKETS: u16 = 4;
 
         if let Some(&(key, down)) = self.to_press.front() {
-            let (step, all) = (self.step, down + RELEASE);
+            let (step, all) = (self.step, down + DTMF_END_PACKETS);
             self.step += 1;
             if step < all {
                 let mut packet = self.header(TELEPHONE_EVENT | if step == 0 { 0x80 } else { 0 });
@@ -197,7 +199,7 @@ impl Stream {
                 packet.extend(duration.to_be_bytes());
                 return Some(packet);
             }
-            if step == all + PAUSE {
+            if step == all + DTMF_GAP_PACKETS {
                 self.to_press.pop_front();
                 self.step = 0;
             }
@@ -208,7 +210,7 @@ impl Stream {
         self.time = self.time.wrapping_add(SAMPLES as u32);
         self.sends.then(|| {
             let mut packet = self.header(PCMU);
-            packet.extend(if self.mute { SILENT } else { self.voice });
+            packet.extend(if self.mute { SILENT_PACKET } else { self.voice });
             packet
         })
     }
@@ -235,7 +237,7 @@ impl Stream {
                     .front()
                     .filter(|(last, _)| *last == sound)
                     .and_then(|(_, tones)| *tones);
-                self.heard.truncate(AGREEING - 1);
+                self.heard.truncate(AGREEING_PACKETS_MIN - 1);
                 self.heard.push_front((sound, tones));
                 self.heard_at = Instant::now();
                 self.packets += 1;
@@ -245,7 +247,9 @@ impl Stream {
                 // timestamp.
                 let began = u32::from_be_bytes([header[4], header[5], header[6], header[7]]);
                 if self.last_key.replace(began) != Some(began) {
-                    self.keys.extend(KEYS.get(usize::from(payload[0])).map(|&key| char::from(key)));
+                    self.keys.extend(
+                        DTMF_DIGITS.get(usize::from(payload[0])).map(|&key| char::from(key)),
+                    );
                 }
             }
             _ => return,
@@ -255,10 +259,10 @@ impl Stream {
 
     /// Returns the voices currently heard, or `None` during a transition between sounds.
     pub fn heard(&mut self) -> Option<Vec<String>> {
-        if !self.hears || self.heard_at.elapsed() > SILENCE {
+        if !self.hears || self.heard_at.elapsed() > SILENCE_TIMEOUT {
             return Some(Vec::new());
         }
-        if self.heard.len() < AGREEING {
+        if self.heard.len() < AGREEING_PACKETS_MIN {
             return None;
         }
         let mut each = self
@@ -292,7 +296,9 @@ pub fn recorded(file: &Path) -> io::Result<Vec<String>> {
     let samples: Vec<_> = samples.iter().copied().map(i16::from_le_bytes).collect();
     let (packets, _) = samples.as_chunks();
     let heard: Vec<_> = packets.iter().map(audible).collect();
-    let steady = heard.windows(AGREEING).filter(|some| some.iter().all(|other| *other == some[0]));
+    let steady = heard
+        .windows(AGREEING_PACKETS_MIN)
+        .filter(|some| some.iter().all(|other| *other == some[0]));
     let mut steady: Vec<_> = steady.map(|some| names(some[0]).join("+")).collect();
     steady.dedup();
     Ok(steady)
@@ -313,6 +319,6 @@ mod tests {
             decode(encode(decode(some[n]) + decode(other[n]) + decode(third[n])))
         });
         assert_eq!(names(audible(&mixed)), ["v03", "v04", "v39"]);
-        assert_eq!(audible(&SILENT.map(decode)), 0);
+        assert_eq!(audible(&SILENT_PACKET.map(decode)), 0);
     }
 }

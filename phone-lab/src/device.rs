@@ -19,7 +19,7 @@ use tokio::time::{interval, timeout};
 
 use crate::audio::{self, SAMPLES, Stream};
 use crate::dialog::{Line, Stage};
-use crate::phone::{Ending, Reaction};
+use crate::phone::{AutoResponse, Ending};
 use crate::sip::{self, Direction, Message};
 
 /// Duration of one audio packet.
@@ -27,15 +27,15 @@ pub(crate) const PACKET: Duration = Duration::from_millis(20);
 /// Timeout for a test's wait, far longer than any machine needs.
 const PATIENCE: Duration = Duration::from_secs(60);
 /// Polling interval for conditions that have no event, such as silence.
-const LOOK_AGAIN: Duration = Duration::from_millis(50);
-/// Initial retransmission interval (T1 in RFC 3261). It doubles each time, up to `REPEAT_LONGEST`
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+/// Initial retransmission interval (T1 in RFC 3261). It doubles each time, up to `RETRANSMIT_INTERVAL_MAX`
 /// (T2).
-const REPEAT_FIRST: Duration = Duration::from_millis(500);
-const REPEAT_LONGEST: Duration = Duration::from_secs(4);
+const RETRANSMIT_INTERVAL_MIN: Duration = Duration::from_millis(500);
+const RETRANSMIT_INTERVAL_MAX: Duration = Duration::from_secs(4);
 /// Transaction timeout, after which the peer is presumed dead (64 × T1).
-const REPEAT_UNTIL: Duration = Duration::from_secs(32);
+const TRANSACTION_TIMEOUT: Duration = Duration::from_secs(32);
 /// Number of recent messages printed when a wait fails.
-const REMEMBERED: usize = 40;
+const RECENT_MESSAGES_MAX: usize = 40;
 
 /// Returns a process-unique number for call IDs, tags and branches.
 pub(crate) fn unique() -> u32 {
@@ -44,7 +44,7 @@ pub(crate) fn unique() -> u32 {
 }
 
 /// A message that is retransmitted until it is answered.
-struct Repeat {
+struct Retransmission {
     call: Arc<str>,
     text: String,
     began: Instant,
@@ -55,7 +55,7 @@ struct Repeat {
 #[derive(Default)]
 pub(crate) struct State {
     pub off: bool,
-    pub reaction: Reaction,
+    pub reaction: AutoResponse,
     pub lines: HashMap<Arc<str>, Line>,
     /// Incoming calls that the test has not taken yet.
     pub rings: VecDeque<Arc<str>>,
@@ -67,7 +67,7 @@ pub(crate) struct State {
     pub registered: Option<u16>,
     /// RTP streams, by remote address.
     pub streams: HashMap<SocketAddr, Stream>,
-    repeats: HashMap<String, Repeat>,
+    repeats: HashMap<String, Retransmission>,
     log: VecDeque<String>,
 }
 
@@ -116,7 +116,7 @@ impl State {
     }
 
     fn note(&mut self, way: char, message: &str) {
-        self.log.truncate(REMEMBERED - 1);
+        self.log.truncate(RECENT_MESSAGES_MAX - 1);
         self.log.push_front(format!("  {way} {message}"));
     }
 }
@@ -165,7 +165,7 @@ impl Device {
         let tasks = [
             tokio::spawn(device.clone().listen()),
             tokio::spawn(device.clone().hear()),
-            tokio::spawn(device.clone().send_what_is_due()),
+            tokio::spawn(device.clone().send_due_packets()),
         ];
         (device, tasks)
     }
@@ -195,7 +195,7 @@ impl Device {
                     self.fail(&mut state, what, at);
                 }
             }
-            let _ = timeout(LOOK_AGAIN, woken).await; // Check again whether notified or timed out.
+            let _ = timeout(POLL_INTERVAL, woken).await; // Check again whether notified or timed out.
         }
     }
 
@@ -221,7 +221,7 @@ impl Device {
             }
             state.note('<', &message.summary());
             if message.method.is_empty() {
-                self.take_response(&mut state, &message);
+                self.on_response(&mut state, &message);
             } else {
                 self.take_request(&mut state, message);
             }
@@ -240,7 +240,7 @@ impl Device {
         }
     }
 
-    async fn send_what_is_due(self: Arc<Self>) {
+    async fn send_due_packets(self: Arc<Self>) {
         let mut tick = interval(PACKET);
         loop {
             let idle = {
@@ -268,19 +268,21 @@ impl Device {
         let due: Vec<_> = due.map(|(key, _)| key.clone()).collect();
         for key in due {
             let Some(repeat) = state.repeats.get_mut(&key) else { continue };
-            if now - repeat.began < REPEAT_UNTIL {
-                repeat.wait = (repeat.wait * 2).min(REPEAT_LONGEST);
+            if now - repeat.began < TRANSACTION_TIMEOUT {
+                repeat.wait = (repeat.wait * 2).min(RETRANSMIT_INTERVAL_MAX);
                 repeat.due = now + repeat.wait;
                 let text = repeat.text.clone();
                 self.send(state, &text);
                 continue;
             }
-            let Some(Repeat { call, text, .. }) = state.repeats.remove(&key) else { continue };
+            let Some(Retransmission { call, text, .. }) = state.repeats.remove(&key) else {
+                continue;
+            };
             state.note('!', "no answer, given up");
             // Treat a transaction timeout as a 408 response (RFC 3261, 8.1.3.1).
             match Message::parse(text.as_bytes()) {
                 Some(request) if !request.method.is_empty() => {
-                    self.take_response(state, &request.timed_out());
+                    self.on_response(state, &request.timed_out());
                 }
                 _ => state.end(&call, Ending { here: false, code: 408, reason: String::new() }),
             }
@@ -297,8 +299,9 @@ impl Device {
     pub fn send_until_answered(&self, state: &mut State, call: &str, key: String, text: String) {
         self.send(state, &text);
         let began = Instant::now();
-        let due = began + REPEAT_FIRST;
-        let repeat = Repeat { call: call.into(), text, began, wait: REPEAT_FIRST, due };
+        let due = began + RETRANSMIT_INTERVAL_MIN;
+        let repeat =
+            Retransmission { call: call.into(), text, began, wait: RETRANSMIT_INTERVAL_MIN, due };
         state.repeats.insert(key, repeat);
         self.busy.notify_one();
     }

@@ -9,11 +9,11 @@ use tokio::sync::Notify;
 
 use crate::audio::{SAMPLES, Stream};
 use crate::device::{Device, State, unique};
-use crate::phone::{Ending, Reaction};
+use crate::phone::{AutoResponse, Ending};
 use crate::sip::{self, Direction, Message};
 
 /// Number of responses cached per call, for retransmitted requests.
-const RESPONSES: usize = 4;
+const CACHED_RESPONSES_MAX: usize = 4;
 
 /// The stage of a call.
 #[derive(Clone, Debug, PartialEq)]
@@ -26,7 +26,7 @@ pub(crate) enum Stage {
 }
 
 /// The last INVITE sent.
-struct Sent {
+struct SentInvite {
     /// Reused in a CANCEL, and in the ACK of an error response.
     branch: String,
     uri: String,
@@ -64,7 +64,7 @@ pub(crate) struct Line {
     pub voice: Option<[u8; SAMPLES]>,
     /// The remote RTP address.
     pub sound: Option<SocketAddr>,
-    sent: Option<Sent>,
+    sent: Option<SentInvite>,
     sequence: u32,
     gave_up: bool,
     /// Recent responses by `CSeq`, for retransmitted requests.
@@ -115,7 +115,7 @@ impl Line {
 
 impl Device {
     /// Sends an in-dialog request and returns its `CSeq`.
-    pub fn request_within(
+    pub fn send_in_dialog(
         &self,
         state: &mut State,
         id: &str,
@@ -131,7 +131,7 @@ impl Device {
         let mut body = String::new();
         if method == "INVITE" {
             body = self.describe(Direction { sends: true, receives: !line.holds });
-            line.sent = Some(Sent {
+            line.sent = Some(SentInvite {
                 branch: branch.clone(),
                 uri,
                 to: there.clone(),
@@ -147,7 +147,7 @@ impl Device {
     }
 
     /// Sends an ACK or CANCEL, reusing the headers of the INVITE.
-    fn about_invite(&self, state: &mut State, id: &str, method: &str) {
+    fn send_ack_or_cancel(&self, state: &mut State, id: &str, method: &str) {
         let line = state.line(id);
         let Some(sent) = &line.sent else { return };
         let (start, branch) = (format!("{method} {}", sent.uri), sent.branch.clone());
@@ -163,13 +163,13 @@ impl Device {
         if !line.gave_up {
             line.gave_up = true;
             if line.sent.as_ref().is_some_and(|sent| sent.proceeds) {
-                self.about_invite(state, id, "CANCEL");
+                self.send_ack_or_cancel(state, id, "CANCEL");
             }
         }
     }
 
-    pub fn bye(&self, state: &mut State, id: &str) {
-        self.request_within(state, id, "BYE", &[]);
+    pub fn send_bye(&self, state: &mut State, id: &str) {
+        self.send_in_dialog(state, id, "BYE", &[]);
         state.end(id, Ending { here: true, code: 0, reason: String::new() });
     }
 
@@ -179,7 +179,7 @@ impl Device {
             line.stage = Stage::Up;
             line.news.notify_waiters();
             let invite = line.invite.clone();
-            self.take_description(state, id, &invite.body);
+            self.apply_sdp(state, id, &invite.body);
             self.respond(state, id, &invite, 200);
         }
     }
@@ -208,18 +208,18 @@ impl Device {
         let sequence = request.header("CSeq").to_owned();
         let line = state.line(id);
         line.responses.retain(|(known, _)| *known != sequence);
-        line.responses.truncate(RESPONSES - 1);
+        line.responses.truncate(CACHED_RESPONSES_MAX - 1);
         line.responses.push_front((sequence, text.clone()));
         if request.method == "INVITE" && code >= 200 {
-            self.send_until_answered(state, id, acknowledged(request), text);
+            self.send_until_answered(state, id, ack_key(request), text);
         } else {
             self.send(state, &text);
         }
     }
 
     /// Applies an SDP offer or answer: the RTP address and media direction.
-    fn take_description(&self, state: &mut State, id: &str, body: &str) {
-        let Some((address, other)) = sip::described(body) else { return };
+    fn apply_sdp(&self, state: &mut State, id: &str, body: &str) {
+        let Some((address, other)) = sip::parse_sdp(body) else { return };
         let line = state.line(id);
         line.other = Some(other);
         let (before, news) = (line.sound.replace(address), line.news.clone());
@@ -236,7 +236,7 @@ impl Device {
         self.busy.notify_one();
     }
 
-    pub fn take_response(&self, state: &mut State, response: &Message) {
+    pub fn on_response(&self, state: &mut State, response: &Message) {
         let sequence = response.header("CSeq");
         let method = sequence.split(' ').nth(1).unwrap_or_default();
         let code = response.code;
@@ -257,7 +257,7 @@ impl Device {
             line.there = response.header("To").to_owned();
         }
         if method == "INVITE" {
-            self.take_answer(state, id, response);
+            self.on_invite_response(state, id, response);
         } else if let (481 | 408, Stage::Up) = (code, &line.stage) {
             // The peer does not know this call or is gone.
             state.end(id, Ending { here: false, code, reason: String::new() });
@@ -266,7 +266,7 @@ impl Device {
     }
 
     /// Handles a response to an INVITE from this phone.
-    fn take_answer(&self, state: &mut State, id: &str, response: &Message) {
+    fn on_invite_response(&self, state: &mut State, id: &str, response: &Message) {
         let code = response.code;
         let number = response.header("CSeq").split(' ').next().unwrap_or_default();
         let line = state.line(id);
@@ -280,10 +280,10 @@ impl Device {
             ..200 => {
                 if is_new && code > 100 {
                     line.stage = Stage::Ringing;
-                    self.take_description(state, id, &response.body);
+                    self.apply_sdp(state, id, &response.body);
                 }
                 if gave_up && first {
-                    self.about_invite(state, id, "CANCEL");
+                    self.send_ack_or_cancel(state, id, "CANCEL");
                 }
             }
             200..300 => {
@@ -298,16 +298,16 @@ impl Device {
                     line.stage = Stage::Up;
                 }
                 if is_last && !matches!(line.stage, Stage::Over(_)) {
-                    self.take_description(state, id, &response.body);
+                    self.apply_sdp(state, id, &response.body);
                 }
                 self.request(state, id, &start, &branch, &headers, "");
                 if is_new && gave_up {
-                    self.bye(state, id); // The answer crossed with the cancellation.
+                    self.send_bye(state, id); // The answer crossed with the cancellation.
                 }
             }
             _ if !is_last => {}
             _ => {
-                self.about_invite(state, id, "ACK");
+                self.send_ack_or_cancel(state, id, "ACK");
                 if is_new || code == 408 || code == 481 {
                     let reason = response.header("Reason").to_owned();
                     state.end(id, Ending { here: gave_up, code, reason });
@@ -321,7 +321,7 @@ impl Device {
         let sequence = request.header("CSeq");
         let Some(line) = state.lines.get_mut(id.as_str()) else {
             return match request.method.as_str() {
-                "INVITE" => self.ring(state, &id, request),
+                "INVITE" => self.on_incoming_call(state, &id, request),
                 "ACK" => {}
                 method => {
                     let code = if method == "OPTIONS" || method == "NOTIFY" { 200 } else { 481 };
@@ -339,9 +339,9 @@ impl Device {
         match request.method.as_str() {
             "ACK" => {
                 let talks = line.stage == Stage::Up;
-                state.answered(&acknowledged(&request));
+                state.answered(&ack_key(&request));
                 if talks {
-                    self.take_description(state, &id, &request.body);
+                    self.apply_sdp(state, &id, &request.body);
                 }
             }
             // A retransmission of the initial INVITE, to which this phone has not responded yet.
@@ -364,17 +364,17 @@ impl Device {
             }
             "NOTIFY" => {
                 self.respond(state, &id, &request, 200);
-                self.take_notice(state, &id, &request);
+                self.on_notify(state, &id, &request);
             }
             _ => {
-                self.take_description(state, &id, &request.body);
+                self.apply_sdp(state, &id, &request.body);
                 self.respond(state, &id, &request, 200);
             }
         }
     }
 
     /// Handles a new incoming call.
-    fn ring(&self, state: &mut State, id: &str, invite: Message) {
+    fn on_incoming_call(&self, state: &mut State, id: &str, invite: Message) {
         let answers_itself = invite.all("Call-Info").any(|info| info.contains("answer-after=0"));
         let id: Arc<str> = id.into();
         state.lines.insert(id.clone(), Line::incoming(invite.clone()));
@@ -382,21 +382,21 @@ impl Device {
         state.rings.push_back(id.clone());
         state.came += 1;
         match state.reaction {
-            Reaction::Ignore => {}
-            Reaction::Refuse(code) => self.refuse(state, &id, code),
-            Reaction::Ring if answers_itself => self.answer(state, &id),
-            Reaction::Ring | Reaction::RingOn => {
+            AutoResponse::Ignore => {}
+            AutoResponse::Reject(code) => self.refuse(state, &id, code),
+            AutoResponse::Ring if answers_itself => self.answer(state, &id),
+            AutoResponse::Ring | AutoResponse::KeepRinging => {
                 state.line(&id).stage = Stage::Ringing;
                 self.respond(state, &id, &invite, 180);
             }
-            Reaction::Answer => self.answer(state, &id),
+            AutoResponse::Answer => self.answer(state, &id),
         }
         self.news.notify_waiters();
     }
 
     /// Handles a NOTIFY with the state of a watched number (RFC 4235) or the status of a transfer
     /// (RFC 3515).
-    fn take_notice(&self, state: &mut State, id: &str, notice: &Message) {
+    fn on_notify(&self, state: &mut State, id: &str, notice: &Message) {
         let body = &notice.body;
         if notice.header("Event") == "dialog" {
             let said = body.split_once("<state>").and_then(|(_, rest)| rest.split_once("</state>"));
@@ -414,7 +414,7 @@ impl Device {
             let lines = [Some(id.into()), line.consultation.take()];
             for id in lines.into_iter().flatten() {
                 if state.line(&id).stage == Stage::Up {
-                    self.bye(state, &id);
+                    self.send_bye(state, &id);
                 }
             }
         }
@@ -423,7 +423,7 @@ impl Device {
 
 /// Returns the key under which a final response to an INVITE is retransmitted until its ACK
 /// arrives.
-fn acknowledged(request: &Message) -> String {
+fn ack_key(request: &Message) -> String {
     let number = request.header("CSeq").split(' ').next().unwrap_or_default();
     format!("{} {number}", request.header("Call-ID"))
 }

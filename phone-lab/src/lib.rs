@@ -47,7 +47,7 @@ mod sip;
 
 pub use asterisk::{Asterisk, Config};
 pub use audio::recorded;
-pub use phone::{Call, Dial, Ending, Lamp, Phone, Reaction};
+pub use phone::{AutoResponse, Call, Dial, Ending, Lamp, Phone};
 
 /// Runs the calling test in its own network ([`network::alone`]) if Asterisk is installed.
 ///
@@ -67,7 +67,7 @@ pub fn with_asterisk<F: AsyncFnOnce()>(test: F) {
 /// Panics if `CI` is set and Asterisk is missing although Debian ships it.
 pub fn has_asterisk() -> bool {
     let Some(missing) = asterisk::missing() else { return true };
-    match asterisk::not_in_debian() {
+    match asterisk::missing_package_reason() {
         Some(reason) => test_support::skip_in_ci_too(reason.trim()),
         None => test_support::skip(missing),
     }

@@ -12,7 +12,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::process::{Command, Stdio};
 
 /// Environment variable that is set inside the namespace.
-const INSIDE: &str = "QUORUMCALL_PHONE_LAB";
+const IN_NAMESPACE_ENV: &str = "QUORUMCALL_PHONE_LAB";
 
 /// Returns a command that runs `program` in a new loopback-only network.
 ///
@@ -34,7 +34,7 @@ pub fn command(program: impl AsRef<OsStr>) -> Command {
 /// Panics outside a test network, so that no other firewall is modified.
 pub fn cut(one: IpAddr, other: IpAddr) {
     let way = |from, to| format!("ip saddr {from} ip daddr {to}");
-    lose(&[way(one, other), way(other, one)]);
+    drop_packets(&[way(one, other), way(other, one)]);
 }
 
 /// Partitions `server`, and all clients at its IP address, from `others`. Each of those is given as
@@ -54,10 +54,10 @@ pub fn cut_off(server: SocketAddr, others: &[(SocketAddr, IpAddr)]) {
             format!("ip daddr {comes_from} tcp sport {port}"),
         ]
     });
-    lose(&ways.collect::<Vec<_>>());
+    drop_packets(&ways.collect::<Vec<_>>());
 }
 
-fn lose(packets: &[String]) {
+fn drop_packets(packets: &[String]) {
     let chain = "add table ip lab\nadd chain ip lab lost { type filter hook output priority 0; }\n";
     let rules = packets.iter().map(|which| format!("add rule ip lab lost {which} drop\n"));
     nft(&format!("{chain}{}", rules.collect::<String>()));
@@ -99,7 +99,7 @@ fn obstacle() -> Option<String> {
 ///
 /// Panics if the test fails, or if the closure is not defined in the test function itself.
 pub fn alone<F: AsyncFnOnce()>(test: F) {
-    if env::var_os(INSIDE).is_some() {
+    if env::var_os(IN_NAMESPACE_ENV).is_some() {
         let runtime =
             tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build();
         return runtime.expect("threads").block_on(test());
@@ -115,7 +115,7 @@ pub fn alone<F: AsyncFnOnce()>(test: F) {
     let program = env::current_exe().expect("this program");
     let run = command(program)
         .args([name, "--exact", "--include-ignored", "--nocapture"])
-        .env(INSIDE, "1")
+        .env(IN_NAMESPACE_ENV, "1")
         .output()
         .expect("it could be started a moment ago");
     let (said, errors) =

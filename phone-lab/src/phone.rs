@@ -18,17 +18,17 @@ use crate::sip;
 
 /// How a phone responds automatically to an incoming call.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub enum Reaction {
+pub enum AutoResponse {
     /// Rings, unless the call requests auto-answer (`Call-Info` with `answer-after=0`).
     #[default]
     Ring,
     /// Rings until answered, ignoring auto-answer requests.
-    RingOn,
+    KeepRinging,
     /// Answers immediately.
     Answer,
     /// Rejects immediately with this status code: 486 (busy), 480 (unavailable), 603 (declined) or
     /// 503 (trunk full).
-    Refuse(u16),
+    Reject(u16),
     /// Sends no response.
     Ignore,
 }
@@ -105,7 +105,7 @@ impl Phone {
     }
 
     /// Sets the automatic response to incoming calls.
-    pub fn react(&self, reaction: Reaction) {
+    pub fn react(&self, reaction: AutoResponse) {
         self.device.state().reaction = reaction;
     }
 
@@ -127,14 +127,14 @@ impl Phone {
         state.lines.insert(id.clone(), line);
         state.last = Some(id.clone());
         let headers: Vec<_> = dial.headers.iter().map(|(n, v)| (n.as_str(), v.as_str())).collect();
-        device.request_within(&mut state, &id, "INVITE", &headers);
+        device.send_in_dialog(&mut state, &id, "INVITE", &headers);
         drop(state);
         Call { device: device.clone(), id }
     }
 
     /// Waits for the next incoming call that the test has not taken yet, in order of arrival.
     #[track_caller]
-    pub fn until_rings(&self) -> impl Future<Output = Call> + use<> {
+    pub fn next_incoming_call(&self) -> impl Future<Output = Call> + use<> {
         let device = self.device.clone();
         let at = Location::caller();
         async move {
@@ -200,7 +200,7 @@ impl Phone {
         state.lines.insert(id.clone(), line);
         let what =
             [("Event", "dialog"), ("Accept", "application/dialog-info+xml"), ("Expires", "7200")];
-        device.request_within(&mut state, &id, "SUBSCRIBE", &what);
+        device.send_in_dialog(&mut state, &id, "SUBSCRIBE", &what);
         drop(state);
         Lamp(Call { device: device.clone(), id })
     }
@@ -314,7 +314,7 @@ impl Call {
         let line = state.line(&self.id);
         match line.stage {
             Stage::Over(_) => {}
-            Stage::Up => device.bye(&mut state, &self.id),
+            Stage::Up => device.send_bye(&mut state, &self.id),
             _ if line.incoming => device.refuse(&mut state, &self.id, 603),
             _ => device.give_up(&mut state, &self.id),
         }
@@ -338,17 +338,17 @@ impl Call {
         at: &'static Location<'static>,
     ) -> impl Future<Output = ()> + use<> {
         /// Glare: both sides sent a re-INVITE at once, and one must retry (RFC 3261, 14.1).
-        const PENDING: u16 = 491;
+        const REQUEST_PENDING: u16 = 491;
         let call = self.clone();
         async move {
             loop {
                 let sequence = {
                     let mut state = call.device.state();
                     state.line(&call.id).holds = holds;
-                    call.device.request_within(&mut state, &call.id, "INVITE", &[])
+                    call.device.send_in_dialog(&mut state, &call.id, "INVITE", &[])
                 };
-                match call.answer_to(sequence, at).await {
-                    PENDING => tokio::time::sleep(PACKET).await,
+                match call.response_code_for(sequence, at).await {
+                    REQUEST_PENDING => tokio::time::sleep(PACKET).await,
                     200 => return,
                     code => {
                         let changes =
@@ -360,7 +360,7 @@ impl Call {
         }
     }
 
-    fn answer_to(
+    fn response_code_for(
         &self,
         sequence: String,
         at: &'static Location<'static>,
@@ -375,7 +375,7 @@ impl Call {
 
     /// Sends DTMF digits for only 40 ms each. Asterisk lengthens such digits before forwarding
     /// them.
-    pub fn tap(&self, keys: &str) {
+    pub fn send_short_dtmf(&self, keys: &str) {
         self.device.state().stream(&self.id).expect("a call with sound").press(keys, 2);
     }
 
@@ -395,7 +395,7 @@ impl Call {
     /// Like `transfer`, but suppresses progress notifications (RFC 4488), as a phone does that
     /// hangs up once the transfer is accepted.
     #[track_caller]
-    pub fn transfer_without_news(&self, number: &str) -> impl Future<Output = u16> + use<> {
+    pub fn transfer_without_notify(&self, number: &str) -> impl Future<Output = u16> + use<> {
         let to = format!("<sip:{number}@{}>", self.device.pbx);
         self.refer(to, None, Some("false"), Location::caller())
     }
@@ -433,9 +433,9 @@ impl Call {
         let by = sip::uri(&line.here).to_owned();
         let mut headers = vec![("Refer-To", to.as_str()), ("Referred-By", by.as_str())];
         headers.extend(wants_news.map(|wants| ("Refer-Sub", wants)));
-        let sequence = self.device.request_within(&mut state, &self.id, "REFER", &headers);
+        let sequence = self.device.send_in_dialog(&mut state, &self.id, "REFER", &headers);
         drop(state);
-        self.answer_to(sequence, at)
+        self.response_code_for(sequence, at)
     }
 
     /// Waits for the final status of a transfer. On success (200), the phone hangs up
@@ -527,7 +527,7 @@ impl Call {
 
     /// Waits until exactly these DTMF digits have been received.
     #[track_caller]
-    pub fn until_pressed(&self, keys: &str) -> impl Future<Output = ()> + use<> {
+    pub fn until_dtmf_received(&self, keys: &str) -> impl Future<Output = ()> + use<> {
         let keys = keys.to_owned();
         self.until_in_call(
             &format!("is told the keys {keys}"),

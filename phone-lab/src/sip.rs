@@ -113,7 +113,7 @@ pub(crate) fn describe(address: IpAddr, port: u16, version: u32, direction: Dire
 }
 
 /// Parses the peer's RTP address and media direction from its SDP.
-pub(crate) fn described(body: &str) -> Option<(SocketAddr, Direction)> {
+pub(crate) fn parse_sdp(body: &str) -> Option<(SocketAddr, Direction)> {
     let value = |start: &str| body.lines().find_map(|line| line.strip_prefix(start));
     let address = value("c=IN IP4 ")?.trim().parse().ok()?;
     let port = value("m=audio ")?.split(' ').next()?.parse().ok()?;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use phone_lab::{Asterisk, Config, Dial, Reaction, network, recorded, with_asterisk};
+use phone_lab::{Asterisk, AutoResponse, Config, Dial, network, recorded, with_asterisk};
 
 fn kyiv() -> Config {
     Config::new("kyiv", 1).phone("anna", "101").phone("borys", "102").phone("olha", "103")
@@ -15,14 +15,14 @@ fn phones_hear_each_other_and_hold_music() {
         let (anna, borys) = (kyiv.phone("anna"), kyiv.phone("borys"));
 
         anna.call("102");
-        let call = borys.until_rings().await;
+        let call = borys.next_incoming_call().await;
         assert_eq!(call.header("From").split('<').next(), Some("\"anna\" "));
         call.answer();
         anna.until_hears("borys").await;
         borys.until_hears("anna").await;
 
         call.press("12#");
-        anna.last().until_pressed("12#").await;
+        anna.last().until_dtmf_received("12#").await;
 
         call.hold().await;
         anna.until_hears("music").await;
@@ -42,18 +42,18 @@ fn rejection_and_cancellation_reach_peer() {
         let kyiv = Asterisk::start(kyiv());
         let (anna, borys) = (kyiv.phone("anna"), kyiv.phone("borys"));
 
-        borys.react(Reaction::Refuse(486));
+        borys.react(AutoResponse::Reject(486));
         assert_eq!(anna.call("102").until_over().await.code, 486);
 
-        borys.react(Reaction::Ring);
+        borys.react(AutoResponse::Ring);
         let call = anna.call("102");
-        let ring = borys.until_rings().await;
+        let ring = borys.next_incoming_call().await;
         call.until_ringing().await;
         ring.refuse(480);
         assert_eq!(call.until_over().await.code, 480);
 
         let call = anna.call("102");
-        let ring = borys.until_rings().await;
+        let ring = borys.next_incoming_call().await;
         call.hang_up();
         assert_eq!(ring.until_over().await.code, 487);
         assert!(call.until_over().await.here);
@@ -73,7 +73,7 @@ fn registered_phone_is_reachable_and_honours_auto_answer() {
         assert!(anna.call("104").until_over().await.code >= 400);
         free.register().await;
         let call = anna.call("104");
-        free.until_rings().await.refuse(486);
+        free.next_incoming_call().await.refuse(486);
         assert_eq!(call.until_over().await.code, 486);
 
         let call = anna.call("204");
@@ -95,11 +95,11 @@ fn phone_makes_blind_and_attended_transfers() {
 
         // A blind transfer.
         let call = anna.call("102");
-        let first = borys.until_rings().await;
+        let first = borys.next_incoming_call().await;
         first.answer();
         call.until_hears("borys").await;
         assert_eq!(first.transfer("103").await, 202);
-        olha.until_rings().await.answer();
+        olha.next_incoming_call().await.answer();
         call.until_hears("olha").await;
         assert_eq!(first.until_transferred().await, 200);
         first.until_over().await;
@@ -108,7 +108,7 @@ fn phone_makes_blind_and_attended_transfers() {
         let back = olha.last();
         back.hold().await;
         let question = olha.call("102");
-        borys.until_rings().await.answer();
+        borys.next_incoming_call().await.answer();
         question.until_hears("borys").await;
         assert_eq!(back.transfer_to(&question).await, 202);
         call.until_hears("borys").await;
@@ -139,7 +139,7 @@ fn killed_asterisk_leaves_silence_and_restarts() {
     with_asterisk(async || {
         let mut kyiv = Asterisk::start(kyiv());
         let (anna, borys) = (kyiv.phone("anna"), kyiv.phone("borys"));
-        borys.react(Reaction::Answer);
+        borys.react(AutoResponse::Answer);
 
         let lost = anna.call("102");
         lost.until_hears("borys").await;
@@ -191,7 +191,7 @@ fn recording_identifies_voices_and_lamp_tracks_phone() {
         lamp.until_dark().await;
 
         let call = anna.call("202");
-        let ring = borys.until_rings().await;
+        let ring = borys.next_incoming_call().await;
         lamp.until_blinks().await;
         ring.answer();
         call.until_hears("borys").await;
@@ -225,11 +225,11 @@ fn phones_at_two_sites_hear_each_other() {
             Config::new("lviv", 2).phone("lena", "111").city("kyiv", 1).music("music of Lviv");
         let lviv = Asterisk::start(lviv.append("extensions.conf", dial));
         let kyiv = Asterisk::start(kyiv().city("lviv", 2));
-        lviv.until_reaches("kyiv");
+        lviv.until_reachable("kyiv");
         let (lena, anna) = (lviv.phone("lena"), kyiv.phone("anna"));
 
         let call = lena.call("201");
-        let ring = anna.until_rings().await;
+        let ring = anna.next_incoming_call().await;
         ring.answer();
         call.until_hears("anna").await;
         ring.until_hears("lena").await;
@@ -246,9 +246,9 @@ fn phones_at_two_sites_hear_each_other() {
         ring.until_over().await;
 
         // When the agent hangs up, the call ends without waiting for the absent connector.
-        lviv.until_reaches("kyiv");
+        lviv.until_reachable("kyiv");
         let call = lena.call("202");
-        let ring = anna.until_rings().await;
+        let ring = anna.next_incoming_call().await;
         ring.answer();
         call.until_hears("anna").await;
         ring.hang_up();
@@ -262,7 +262,7 @@ fn phone_handles_many_concurrent_calls() {
         let direct = "[from-trunk]\nexten => 102,1,Dial(PJSIP/borys)\n";
         let kyiv = Asterisk::start(kyiv().append("extensions.conf", direct));
         let (caller, borys) = (kyiv.caller("maria"), kyiv.phone("borys"));
-        borys.react(Reaction::Answer);
+        borys.react(AutoResponse::Answer);
         let mut calls = Vec::new();
         for _ in 0..25 {
             calls.push(caller.call("102"));
@@ -270,7 +270,7 @@ fn phone_handles_many_concurrent_calls() {
         }
         for call in &calls {
             call.until_hears("borys").await;
-            borys.until_rings().await.until_hears("maria").await;
+            borys.next_incoming_call().await.until_hears("maria").await;
         }
         for call in &calls {
             call.hang_up();

@@ -19,9 +19,9 @@ pub const ITEM_BYTES_MAX: usize = 1 << 20;
 /// Size of the state or record data in one item.
 pub const PIECE_BYTES: usize = 256 << 10;
 /// Size of the file header.
-const START_BYTES: usize = 12;
+const FILE_HEADER_BYTES: usize = 12;
 /// Size of an item's frame header.
-const FRAME_BYTES: usize = 12;
+const FRAME_HEADER_BYTES: usize = 12;
 
 /// An error from reading a backup.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -164,7 +164,9 @@ impl Reader {
     /// if it is incomplete.
     fn next(&mut self, rest: &[u8]) -> Result<Option<(Option<Item>, usize)>, BadBackup> {
         if !self.started {
-            let Some((start, _)) = rest.split_first_chunk::<START_BYTES>() else { return Ok(None) };
+            let Some((start, _)) = rest.split_first_chunk::<FILE_HEADER_BYTES>() else {
+                return Ok(None);
+            };
             let (magic, version) = start.split_at(MAGIC.len());
             if magic != MAGIC {
                 return Err(BadBackup::Other);
@@ -175,12 +177,14 @@ impl Reader {
             }
             self.count(start);
             self.started = true;
-            return Ok(Some((None, START_BYTES)));
+            return Ok(Some((None, FILE_HEADER_BYTES)));
         }
         if self.position == END && !rest.is_empty() {
             return Err(self.damaged("something follows its end"));
         }
-        let Some((head, body)) = rest.split_first_chunk::<FRAME_BYTES>() else { return Ok(None) };
+        let Some((head, body)) = rest.split_first_chunk::<FRAME_HEADER_BYTES>() else {
+            return Ok(None);
+        };
         let (length, check) = head.split_at(4);
         let length = u32::from_be_bytes(length.try_into().unwrap_or_default()) as usize;
         if length > ITEM_BYTES_MAX {
@@ -192,7 +196,7 @@ impl Reader {
         }
         let item = BackupItem::decode(message).ok().and_then(|item| item.item);
         let item = item.ok_or_else(|| self.damaged("an item is not known"))?;
-        let taken = FRAME_BYTES + length;
+        let taken = FRAME_HEADER_BYTES + length;
         self.take(&item, &rest[..taken])?;
         Ok(Some((Some(item), taken)))
     }

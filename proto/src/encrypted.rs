@@ -24,7 +24,7 @@ pub const ITERATIONS: u32 = 600_000;
 const ITERATIONS_MAX: u32 = 20_000_000;
 const MAGIC: [u8; 8] = *b"QC-ENCR\n";
 const SALT_BYTES: usize = 16;
-const HEAD_BYTES: usize = MAGIC.len() + 4 + SALT_BYTES;
+const HEADER_BYTES: usize = MAGIC.len() + 4 + SALT_BYTES;
 /// Plaintext size of a full part.
 const PART_BYTES: usize = 64 << 10;
 /// Encrypted size of a full part, including its tag.
@@ -170,7 +170,7 @@ pub fn open_with_any(
     passphrases: &[impl AsRef<[u8]>],
 ) -> Result<Box<dyn Read>, Unreadable> {
     let mut head = Vec::new();
-    (&mut file).take(HEAD_BYTES as u64).read_to_end(&mut head).map_err(Unreadable::Io)?;
+    (&mut file).take(HEADER_BYTES as u64).read_to_end(&mut head).map_err(Unreadable::Io)?;
     let Some(rest) = head.strip_prefix(&MAGIC) else {
         return Ok(Box::new(Cursor::new(head).chain(file)));
     };

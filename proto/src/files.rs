@@ -19,7 +19,7 @@ use ring::rand::{SystemRandom, generate};
 /// Linux's limit on a chain of symbolic links.
 const LINKS_MAX: usize = 40;
 /// The mode of a file that only its owner can read and write.
-const PRIVATE: u32 = 0o600;
+const PRIVATE_MODE: u32 = 0o600;
 
 /// Whether the argument is `-`. A file of that name is `./-`.
 pub fn is_dash(path: &Path) -> bool {
@@ -105,7 +105,7 @@ fn unnamed_file(directory: &Path) -> io::Result<File> {
 }
 
 fn create_new(path: &Path) -> io::Result<File> {
-    OpenOptions::new().read(true).write(true).create_new(true).mode(PRIVATE).open(path)
+    OpenOptions::new().read(true).write(true).create_new(true).mode(PRIVATE_MODE).open(path)
 }
 
 fn parent(path: &Path) -> &Path {
@@ -182,11 +182,13 @@ impl Output {
             Ok(existing) if existing.is_file() => existing,
             // A block device. Opening a directory fails with the right error.
             Ok(_) => return direct(OpenOptions::new().write(true).open(&target)?),
-            Err(error) if error.kind() == ErrorKind::NotFound => return Self::beside(&target),
+            Err(error) if error.kind() == ErrorKind::NotFound => {
+                return Self::create_part_file(&target);
+            }
             Err(error) => return Err(error),
         };
         let mode = Permissions::from_mode(existing.mode() & mask);
-        let replacement = match Self::beside(&target) {
+        let replacement = match Self::create_part_file(&target) {
             Err(error) if error.kind() == ErrorKind::ResourceBusy => return Err(error),
             replacement => replacement,
         };
@@ -213,7 +215,7 @@ impl Output {
     }
 
     /// Creates `TARGET.part`, locked so that a concurrent writer does not mistake it for the remains of an interrupted run.
-    fn beside(target: &Path) -> io::Result<Self> {
+    fn create_part_file(target: &Path) -> io::Result<Self> {
         let mut temporary = target.as_os_str().to_owned();
         temporary.push(".part");
         let temporary = PathBuf::from(temporary);

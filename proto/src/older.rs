@@ -41,10 +41,10 @@ pub const LATER: &[(&[u32], u32)] = &[
 pub fn without_later(submission: &[u8], rules: u32) -> Result<Vec<u8>, DecodeError> {
     let later = LATER.iter().filter(|(_, since)| *since > rules);
     let later: Vec<&[u32]> = later.map(|(field, _)| *field).collect();
-    hide(submission, &later)
+    strip_fields(submission, &later)
 }
 
-fn hide(mut message: &[u8], fields: &[&[u32]]) -> Result<Vec<u8>, DecodeError> {
+fn strip_fields(mut message: &[u8], fields: &[&[u32]]) -> Result<Vec<u8>, DecodeError> {
     let mut read = Vec::with_capacity(message.len() + 8);
     while !message.is_empty() {
         let field = message;
@@ -59,7 +59,7 @@ fn hide(mut message: &[u8], fields: &[&[u32]]) -> Result<Vec<u8>, DecodeError> {
             Some([]) => {
                 encode_key(MAX_TAG, wire, &mut read);
                 if wire == WireType::StartGroup {
-                    read.extend_from_slice(within_group(value)?);
+                    read.extend_from_slice(group_body(value)?);
                     encode_key(MAX_TAG, WireType::EndGroup, &mut read);
                 } else {
                     read.extend_from_slice(value);
@@ -67,7 +67,7 @@ fn hide(mut message: &[u8], fields: &[&[u32]]) -> Result<Vec<u8>, DecodeError> {
             }
             Some(_) if wire == WireType::LengthDelimited => {
                 decode_varint(&mut value)?;
-                let value = hide(value, &here)?;
+                let value = strip_fields(value, &here)?;
                 encode_key(number, wire, &mut read);
                 encode_varint(value.len() as u64, &mut read);
                 read.extend_from_slice(&value);
@@ -79,7 +79,7 @@ fn hide(mut message: &[u8], fields: &[&[u32]]) -> Result<Vec<u8>, DecodeError> {
 }
 
 /// Returns the fields of a group, without its end tag.
-fn within_group(group: &[u8]) -> Result<&[u8], DecodeError> {
+fn group_body(group: &[u8]) -> Result<&[u8], DecodeError> {
     let mut rest = group;
     loop {
         let fields = group.len() - rest.len();

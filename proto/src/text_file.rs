@@ -38,8 +38,8 @@ pub fn read_from(input: impl Read, bytes_max: u64) -> io::Result<String> {
 pub fn decode(bytes: Vec<u8>) -> io::Result<String> {
     // Without a mark, UTF-16 shows by the zero byte of its first character: all these formats begin with ASCII.
     let text = match bytes[..] {
-        [0xff, 0xfe, ..] | [1..=0x7f, 0, ..] => utf_16(&bytes, u16::from_le_bytes),
-        [0xfe, 0xff, ..] | [0, 1..=0x7f, ..] => utf_16(&bytes, u16::from_be_bytes),
+        [0xff, 0xfe, ..] | [1..=0x7f, 0, ..] => decode_utf_16(&bytes, u16::from_le_bytes),
+        [0xfe, 0xff, ..] | [0, 1..=0x7f, ..] => decode_utf_16(&bytes, u16::from_be_bytes),
         _ => String::from_utf8(bytes).ok(),
     };
     // A NUL means UTF-32 or binary data.
@@ -50,7 +50,7 @@ pub fn decode(bytes: Vec<u8>) -> io::Result<String> {
     Ok(text)
 }
 
-fn utf_16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Option<String> {
+fn decode_utf_16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Option<String> {
     let (units, []) = bytes.as_chunks() else { return None };
     char::decode_utf16(units.iter().copied().map(unit)).collect::<Result<_, _>>().ok()
 }

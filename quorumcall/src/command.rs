@@ -107,20 +107,20 @@ pub fn whole() -> clap::Command {
 }
 
 /// Returns the daemon's arguments if `quorumcall node VERB …` names a daemon subcommand.
-pub fn for_the_daemon(arguments: &[OsString]) -> Option<Vec<OsString>> {
+pub fn daemon_arguments(arguments: &[OsString]) -> Option<Vec<OsString>> {
     let [_, noun, verb, ..] = arguments else { return None };
     // clap treats the first argument as the binary name and prints it in the usage.
-    (noun == "node" && is_of_the_daemon(verb.to_str()?))
+    (noun == "node" && is_daemon_verb(verb.to_str()?))
         .then(|| std::iter::once("quorumcall node".into()).chain(arguments[2..].to_vec()).collect())
 }
 
-fn is_of_the_daemon(verb: &str) -> bool {
+fn is_daemon_verb(verb: &str) -> bool {
     node::program::Arguments::command().get_subcommands().any(|own| own.get_name() == verb)
 }
 
 /// Runs a daemon subcommand, localising usage errors.
 pub fn run_daemon(arguments: Vec<OsString>) -> ExitCode {
-    language::choose_by_line(&arguments);
+    language::set_language_from_args(&arguments);
     if Language::current() != Language::English
         && let Err(error) = node::program::Arguments::try_parse_from(&arguments)
     {
@@ -135,7 +135,7 @@ fn parse(mut arguments: Vec<OsString>) -> Result<Program, clap::Error> {
     let parsed = |arguments: &[OsString]| {
         let matches = whole().try_get_matches_from(arguments)?;
         if let Some(("node", node)) = matches.subcommand()
-            && let Some(verb) = node.subcommand_name().filter(|verb| is_of_the_daemon(verb))
+            && let Some(verb) = node.subcommand_name().filter(|verb| is_daemon_verb(verb))
         {
             // A daemon subcommand gets here only if options precede it.
             let words = tr!(
@@ -143,7 +143,7 @@ fn parse(mut arguments: Vec<OsString>) -> Result<Program, clap::Error> {
                  shows them\n",
                 verb
             );
-            return Err(admin_tui::not_meant(whole(), ErrorKind::ArgumentConflict, &words));
+            return Err(admin_tui::usage_error(whole(), ErrorKind::ArgumentConflict, &words));
         }
         Program::from_arg_matches(&matches)
     };
@@ -159,9 +159,9 @@ fn parse(mut arguments: Vec<OsString>) -> Result<Program, clap::Error> {
 
 /// Runs the program, writing output to `out` and errors to `err`.
 pub fn run(arguments: Vec<OsString>, out: &mut impl Write, err: &mut impl Write) -> ExitCode {
-    console::explain_by(explain::told);
-    admin_tui::codes::list_by(explain::codes);
-    language::choose_by_line(&arguments);
+    console::register_explainer(explain::told);
+    admin_tui::codes::register_codes(explain::codes);
+    language::set_language_from_args(&arguments);
     let program = match parse(arguments) {
         Ok(program) => program,
         Err(error) => return admin_tui::print_usage(&error, out, err),
@@ -174,19 +174,19 @@ pub fn run(arguments: Vec<OsString>, out: &mut impl Write, err: &mut impl Write)
         Ok(entered) => entered,
         Err(failure) => return admin_tui::finish(Err(failure), out, err),
     };
-    let code = run_for(visit.clone(), asked, out, err);
+    let code = run_for_ssh_user(visit.clone(), asked, out, err);
     visit.leave();
     code
 }
 
 /// Runs a command for a user logged in over SSH.
-fn run_for(
+fn run_for_ssh_user(
     visit: Visit,
     asked: Vec<OsString>,
     out: &mut impl Write,
     err: &mut impl Write,
 ) -> ExitCode {
-    language::choose_by_line(&asked);
+    language::set_language_from_args(&asked);
     let mut program = match parse(asked) {
         Ok(program) => program,
         Err(error) => return admin_tui::print_usage(&error, out, err),
@@ -209,18 +209,23 @@ fn carry_out(program: Program, out: &mut impl Write, err: &mut impl Write) -> Ex
     let Program { options, command } = program;
     options.choose_time_zone();
     if let Command::Ask(command) = command {
-        admin_tui::write_tables_for_programs(!io::stdout().is_terminal());
+        admin_tui::set_machine_readable(!io::stdout().is_terminal());
         return admin_tui::run(Cli { options, command }, out, err);
     }
     if command.output().unwrap_or(options.output) == Output::Markdown {
-        return admin_tui::wrong_use(ErrorKind::InvalidValue, admin_tui::no_markdown(), out, err);
+        return admin_tui::report_usage_error(
+            ErrorKind::InvalidValue,
+            admin_tui::no_markdown_message(),
+            out,
+            err,
+        );
     }
     if options.watch.is_some() {
         let words = match command.loads_a_running_cluster() {
-            true => admin_tui::watched_change(),
-            false => admin_tui::watched_nothing(),
+            true => admin_tui::watch_mutation_message(),
+            false => admin_tui::watch_offline_message(),
         };
-        return admin_tui::wrong_use(ErrorKind::ArgumentConflict, words, out, err);
+        return admin_tui::report_usage_error(ErrorKind::ArgumentConflict, words, out, err);
     }
     let done = match command {
         // The demo streams its output and chooses its own exit code.

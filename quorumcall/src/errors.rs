@@ -45,7 +45,10 @@ fn translated(heading: &str) -> Option<&'static str> {
 }
 
 /// Returns a section's title and introduction in the current language.
-fn begun(title: &'static str, introduction: &'static str) -> (&'static str, &'static str) {
+fn section_heading(
+    title: &'static str,
+    introduction: &'static str,
+) -> (&'static str, &'static str) {
     match translated(title) {
         Some(part) => part.split_once("\n\n").unwrap_or((part.trim_end(), "")),
         None => (title, introduction),
@@ -243,7 +246,7 @@ fn exit_codes() -> [(u8, &'static str); 6] {
 }
 
 /// Returns the CLI's error codes.
-fn of_commands() -> impl Iterator<Item = Entry> {
+fn cli_entries() -> impl Iterator<Item = Entry> {
     ErrorCode::ALL.iter().map(|code| Entry {
         code: code.as_str(),
         exit_code: Some(code.exit_code()),
@@ -253,7 +256,7 @@ fn of_commands() -> impl Iterator<Item = Entry> {
 
 /// Returns all codes in reference order.
 pub fn all() -> impl Iterator<Item = Entry> {
-    of_commands().chain(SECTIONS.iter().flat_map(Section::entries))
+    cli_entries().chain(SECTIONS.iter().flat_map(Section::entries))
 }
 
 /// Returns a code's text as Markdown, or `None` if the code is unknown.
@@ -264,13 +267,13 @@ pub fn text(code: &str) -> Option<&'static str> {
 /// Returns the error reference as Markdown.
 pub fn page() -> String {
     let (title, introduction) =
-        begun("Errors", include_str!("../../docs/errors/sections/introduction.md"));
+        section_heading("Errors", include_str!("../../docs/errors/sections/introduction.md"));
     let mut page = format!("# {title}\n\n{introduction}\n## {}\n\n", tr!("By exit code"));
     page += &index();
     page += &format!("\n## {}\n", tr!("Errors of `quorumcall`"));
-    of_commands().for_each(|entry| page += &under_heading(&entry));
+    cli_entries().for_each(|entry| page += &format_as_section(&entry));
     for section in SECTIONS {
-        let (title, introduction) = begun(section.title, section.introduction);
+        let (title, introduction) = section_heading(section.title, section.introduction);
         page += &format!("\n## {title}\n");
         if !introduction.is_empty() {
             page += &format!("\n{introduction}");
@@ -279,7 +282,8 @@ pub fn page() -> String {
             page += "\n";
         }
         for entry in section.entries() {
-            page += &if section.is_list { as_item(&entry) } else { under_heading(&entry) };
+            page +=
+                &if section.is_list { format_as_item(&entry) } else { format_as_section(&entry) };
         }
     }
     page
@@ -303,14 +307,14 @@ fn index() -> String {
     table
 }
 
-fn under_heading(entry: &Entry) -> String {
+fn format_as_section(entry: &Entry) -> String {
     let Entry { code, exit_code, .. } = entry;
     let heading = if code.starts_with("E-") { (*code).to_owned() } else { format!("`{code}`") };
     let exit_code = exit_code.map(|code| tr!("Exit code {code}.", code) + " ").unwrap_or_default();
     format!("\n### {heading}\n{}{exit_code}{}", entry.message(), entry.told())
 }
 
-fn as_item(entry: &Entry) -> String {
+fn format_as_item(entry: &Entry) -> String {
     format!("- `{}`: {}\n", entry.code, entry.told().trim_end().replace('\n', "\n  "))
 }
 
@@ -395,7 +399,7 @@ mod tests {
 
     #[test]
     fn cli_and_daemon_agree_on_exit_codes() {
-        for entry in of_commands() {
+        for entry in cli_entries() {
             let daemon = exit_code(entry.code);
             assert!(daemon.is_none() || daemon == entry.exit_code, "{entry:?}: {daemon:?}");
         }

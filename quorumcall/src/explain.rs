@@ -10,7 +10,7 @@ use crate::errors::{self, Entry};
 /// Minimum similarity for a suggestion, where 1 means identical.
 const SIMILARITY_MIN: f64 = 0.75;
 /// Maximum number of suggestions.
-const SUGGESTED_MAX: usize = 3;
+const SUGGESTIONS_MAX: usize = 3;
 
 /// Arguments of `quorumcall explain`.
 #[derive(Debug, Args)]
@@ -34,13 +34,13 @@ impl ExplainArgs {
     /// Returns the explanation of the given code, or of all codes.
     pub fn answer(&self, output: Output) -> Answer {
         let text = match (&self.code, output) {
-            (Some(Topic::Code(entry)), Output::Json) => format!("{:#}\n", for_programs(entry)),
+            (Some(Topic::Code(entry)), Output::Json) => format!("{:#}\n", entry_json(entry)),
             (Some(Topic::Alarm(alarm, advice)), Output::Json) => {
                 let text = advice.text();
                 format!("{:#}\n", json!({ "alarm": alarm, "text": text.trim_end() }))
             }
             (None, Output::Json) => {
-                let codes: Vec<_> = errors::all().map(|entry| for_programs(&entry)).collect();
+                let codes: Vec<_> = errors::all().map(|entry| entry_json(&entry)).collect();
                 format!("{:#}\n", json!({ "codes": codes }))
             }
             (Some(topic), _) => topic.for_people(),
@@ -69,7 +69,7 @@ pub fn codes() -> Vec<&'static str> {
     errors::all().map(|entry| entry.code).collect()
 }
 
-fn for_programs(Entry { code, exit_code, text }: &Entry) -> serde_json::Value {
+fn entry_json(Entry { code, exit_code, text }: &Entry) -> serde_json::Value {
     json!({ "code": code, "exit_code": exit_code, "text": text.trim_end() })
 }
 
@@ -124,7 +124,7 @@ fn parse_code(text: &str) -> Result<Entry, String> {
         .filter(|(similarity, _)| *similarity >= SIMILARITY_MIN)
         .collect();
     near.sort_by(|(one, _), (other, _)| other.total_cmp(one));
-    let near: Vec<_> = near.iter().take(SUGGESTED_MAX).map(|(_, code)| *code).collect();
+    let near: Vec<_> = near.iter().take(SUGGESTIONS_MAX).map(|(_, code)| *code).collect();
     Err(match near[..] {
         [] => tr!("there is no such code; `quorumcall explain` alone lists all").into(),
         _ => tr!("there is no such code; similar ones are {codes}", codes = near.join(", ")),

@@ -6,7 +6,7 @@ use admin_tui::{Answer, ErrorCode, Failure, expired_identity, no_identity};
 use clap::Subcommand;
 use gateway::{ConfigError, GatewayError, Served, serve};
 use language::{quoted, received, tr};
-use node::program::{RunOptions, end_foreground, in_foreground};
+use node::program::{RunOptions, end_foreground, run_in_foreground};
 
 use crate::errors;
 
@@ -54,13 +54,13 @@ impl GatewayVerb {
             Failure::new(
                 ErrorCode::GatewayConfig,
                 tr!("the gateway cannot start"),
-                unusable(&error),
+                describe_config_error(&error),
                 tr!("correct the file; docs/asterisk.md and docs/http.md explain each setting"),
             )
         })?;
         let identity = served.identity.clone();
         let asterisk = served.connector.as_ref().map(|config| config.asterisk.address.clone());
-        let ended = in_foreground(run, |stop| serve(served, errors::text, stop));
+        let ended = run_in_foreground(run, |stop| serve(served, errors::text, stop));
         let ended = ended.map_err(|failure| {
             Failure::new(
                 ErrorCode::System,
@@ -69,19 +69,19 @@ impl GatewayVerb {
                 received(&failure.explanation.remedy).into_owned(),
             )
         })?;
-        ended.map_err(|error| explain(error, &identity, &asterisk.unwrap_or_default()))
+        ended.map_err(|error| gateway_failure(error, &identity, &asterisk.unwrap_or_default()))
     }
 }
 
 /// Describes a configuration error, quoting the parser's message within localised text.
-fn unusable(error: &ConfigError) -> String {
+fn describe_config_error(error: &ConfigError) -> String {
     match error {
         ConfigError::File { .. } => received(&error.to_string()).into_owned(),
         ConfigError::Content { path, what } => format!("{}: {}", path.display(), quoted(what)),
     }
 }
 
-fn explain(error: GatewayError, identity: &Path, asterisk: &str) -> Failure {
+fn gateway_failure(error: GatewayError, identity: &Path, asterisk: &str) -> Failure {
     let why = received(&error.to_string()).into_owned();
     let (code, what, remedy) = match error {
         GatewayError::Identity { error } => return no_identity(identity, &error),
@@ -143,8 +143,8 @@ mod tests {
         let text = "identity = \"me\"\nsite = \"lviv\"\nphone = \"201\"\n";
         std::fs::write(&path, text).expect("writable");
         let error = Served::load(&path).err().expect("an unknown key");
-        assert_eq!(Language::English.within(|| unusable(&error)), error.to_string());
-        let told = Language::Ukrainian.within(|| unusable(&error));
+        assert_eq!(Language::English.within(|| describe_config_error(&error)), error.to_string());
+        let told = Language::Ukrainian.within(|| describe_config_error(&error));
         assert!(told.contains(": рядок 3: «unknown field `phone`"), "{told}");
     }
 }

@@ -25,7 +25,7 @@ use std::ffi::OsString;
 use std::io;
 use std::process::ExitCode;
 
-use node::program::is_called_alone;
+use node::program::is_standalone;
 
 /// mimalloc avoids pauses after large numbers of frees.
 #[global_allocator]
@@ -33,10 +33,10 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
     let arguments: Vec<OsString> = std::env::args_os().collect();
-    if is_called_alone() {
+    if is_standalone() {
         return command::run_daemon(arguments);
     }
-    if let Some(arguments) = command::for_the_daemon(&arguments) {
+    if let Some(arguments) = command::daemon_arguments(&arguments) {
         return command::run_daemon(arguments);
     }
     // Do not lock either stream: a panicking thread must be able to report, and the console draws

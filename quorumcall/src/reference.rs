@@ -13,13 +13,13 @@ use crate::errors;
 /// The command that regenerates the pages.
 const UPDATE: &str = "UPDATE_DOCS=1 cargo test -p quorumcall --bin quorumcall reference";
 
-fn docs() -> PathBuf {
+fn docs_dir() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs")
 }
 
 /// Asserts that a page matches the generated text, rewriting it first if `UPDATE_DOCS` is set.
-fn compare(name: &str, page: &str) {
-    let path = docs().join(name);
+fn assert_page_current(name: &str, page: &str) {
+    let path = docs_dir().join(name);
     let page = format!(
         "<!-- Made by `{UPDATE}` from the code and docs/{}/. -->\n\n{page}",
         name.trim_end_matches(".md")
@@ -35,12 +35,12 @@ fn compare(name: &str, page: &str) {
 
 #[test]
 fn error_reference_is_up_to_date() {
-    compare("errors.md", &errors::page());
+    assert_page_current("errors.md", &errors::page());
 }
 
 #[test]
 fn cli_reference_is_up_to_date() {
-    compare("cli.md", &command_line());
+    assert_page_current("cli.md", &cli_reference());
 }
 
 /// An option shared by at least this many commands is described once for all of them.
@@ -50,8 +50,8 @@ const SHARED_MIN: usize = 3;
 ///
 /// Each section has the parser's help and options, followed by any additions from
 /// `docs/cli/NOUN-VERB.md`, such as an example and the JSON fields.
-fn command_line() -> String {
-    let folder = docs().join("cli");
+fn cli_reference() -> String {
+    let folder = docs_dir().join("cli");
     let mut program = whole();
     program.build();
     let paths = commands(&program, &[]);

@@ -25,7 +25,7 @@ use crate::ssh_certificate::Certificate;
 /// The socket on which the local node accepts logins.
 const SOCKET: &str = "/run/quorumcall/ssh";
 /// The file listing the CAs trusted to sign OpenSSH user certificates.
-const AUTHORITIES: &str = "/etc/quorumcall/ssh-authority.pub";
+const TRUSTED_CA_FILE: &str = "/etc/quorumcall/ssh-authority.pub";
 
 /// What `sshd` asks.
 #[derive(Debug, Subcommand)]
@@ -42,7 +42,7 @@ pub enum SshVerb {
         #[arg(long, value_name = "FILE", default_value = SOCKET)]
         socket: PathBuf,
         /// Public keys of authorities whose certificates let people in, one a line.
-        #[arg(long, value_name = "FILE", default_value = AUTHORITIES)]
+        #[arg(long, value_name = "FILE", default_value = TRUSTED_CA_FILE)]
         authorities: PathBuf,
     },
     /// Comes in by a ticket: opens the console, or runs the command line that was given to ssh.
@@ -77,7 +77,7 @@ impl SshVerb {
 }
 
 fn line_for_key(uid: u32, key: &str, socket: &Path) -> Result<String, String> {
-    let command = forced(&ticket_for_key(socket, uid, key)?, socket)?;
+    let command = forced_command(&ticket_for_key(socket, uid, key)?, socket)?;
     Ok(format!("command=\"{command}\",restrict,pty {key}\n"))
 }
 
@@ -102,14 +102,14 @@ fn line_for_certificate(
     // Validate the name, because it is placed inside quotes.
     let name = PrincipalId::new(&name).map_err(|why| why.to_string())?;
     let ticket = ticket_for_certificate(socket, uid, name.as_str(), from, until)?;
-    let command = forced(&ticket, socket)?;
+    let command = forced_command(&ticket, socket)?;
     let options =
         format!("cert-authority,principals=\"{name}\",command=\"{command}\",restrict,pty");
     Ok(format!("{options} {authority}\n"))
 }
 
 /// Returns the forced command, which runs regardless of what the client requests.
-fn forced(ticket: &str, socket: &Path) -> Result<String, String> {
+fn forced_command(ticket: &str, socket: &Path) -> Result<String, String> {
     let program = env::current_exe().map_err(|error| error.to_string())?;
     let (program, socket) = (program.display().to_string(), socket.display().to_string());
     // Both paths are controlled by root, but special characters could escape the quoting.

@@ -9,9 +9,9 @@
 use data_encoding::BASE64;
 
 /// The suffix of every certificate key type.
-const KIND: &str = "-cert-v01@openssh.com";
+const CERT_TYPE_SUFFIX: &str = "-cert-v01@openssh.com";
 /// The user certificate type. Host certificates have type 2.
-const FOR_PEOPLE: u32 = 1;
+const USER_CERT_TYPE: u32 = 1;
 
 /// The contents of a certificate.
 #[derive(Debug, PartialEq, Eq)]
@@ -27,9 +27,9 @@ pub struct Certificate {
 }
 
 /// The unparsed remainder of a message.
-struct Rest<'a>(&'a [u8]);
+struct WireReader<'a>(&'a [u8]);
 
-impl<'a> Rest<'a> {
+impl<'a> WireReader<'a> {
     fn take(&mut self, length: usize) -> Option<&'a [u8]> {
         let (taken, rest) = self.0.split_at_checked(length)?;
         self.0 = rest;
@@ -40,7 +40,7 @@ impl<'a> Rest<'a> {
         Some(u32::from_be_bytes(self.take(4)?.try_into().ok()?))
     }
 
-    fn long_number(&mut self) -> Option<u64> {
+    fn read_u64(&mut self) -> Option<u64> {
         Some(u64::from_be_bytes(self.take(8)?.try_into().ok()?))
     }
 
@@ -57,13 +57,13 @@ impl<'a> Rest<'a> {
 impl Certificate {
     /// Returns whether `kind` is a certificate key type.
     pub fn is_kind(kind: &str) -> bool {
-        kind.ends_with(KIND)
+        kind.ends_with(CERT_TYPE_SUFFIX)
     }
 
     /// Parses a certificate. Returns `None` unless it is a well-formed user certificate.
     pub fn read(kind: &str, key: &str) -> Option<Self> {
         // Number of fields in the public key itself.
-        let fields = match kind.strip_suffix(KIND)? {
+        let fields = match kind.strip_suffix(CERT_TYPE_SUFFIX)? {
             "ssh-ed25519" => 1,
             "ssh-rsa" | "sk-ssh-ed25519" => 2,
             "sk-ecdsa-sha2-nistp256" => 3,
@@ -71,25 +71,25 @@ impl Certificate {
             _ => return None,
         };
         let bytes = BASE64.decode(key.as_bytes()).ok()?;
-        let mut rest = Rest(&bytes);
+        let mut rest = WireReader(&bytes);
         if rest.text()? != kind {
             return None;
         }
         for _ in 0..=fields {
             rest.bytes()?;
         }
-        rest.long_number()?;
-        if rest.number()? != FOR_PEOPLE {
+        rest.read_u64()?;
+        if rest.number()? != USER_CERT_TYPE {
             return None;
         }
         let name = rest.text()?.to_owned();
         rest.bytes()?;
-        let (from, until) = (rest.long_number()?, rest.long_number()?);
+        let (from, until) = (rest.read_u64()?, rest.read_u64()?);
         for _ in 0..3 {
             rest.bytes()?;
         }
         let authority = rest.bytes()?;
-        let kind = Rest(authority).text()?;
+        let kind = WireReader(authority).text()?;
         let authority = format!("{kind} {}", BASE64.encode(authority));
         Some(Self { name, authority, from, until })
     }
@@ -129,7 +129,7 @@ mod tests {
 
     #[test]
     fn certificate_yields_subject_and_ca() {
-        let found = read(&certificate(FOR_PEOPLE)).expect("a certificate");
+        let found = read(&certificate(USER_CERT_TYPE)).expect("a certificate");
         assert_eq!(found.name, "olena");
         assert!(found.authority.starts_with("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI"));
         assert_eq!(read(&certificate(2)), None, "that of a machine");
@@ -156,7 +156,7 @@ mod tests {
 
     #[test]
     fn truncated_or_corrupted_certificate_does_not_panic() {
-        let whole = certificate(FOR_PEOPLE);
+        let whole = certificate(USER_CERT_TYPE);
         let authority = whole.len() - 87;
         for end in 0..authority {
             assert_eq!(read(&whole[..end]), None, "{end}");

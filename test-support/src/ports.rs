@@ -19,20 +19,20 @@ const PORTS: Range<u16> = 20_000..32_768;
 /// Panics if all ports are taken.
 pub fn address(host: Ipv4Addr) -> SocketAddr {
     /// Ensures that no two tests get the same port.
-    static GIVEN: AtomicUsize = AtomicUsize::new(0);
+    static PORTS_ALLOCATED: AtomicUsize = AtomicUsize::new(0);
 
     let free = (0..PORTS.len()).find_map(|_| {
         // Concurrent test processes start at widely separated ports.
-        let number = process::id() as usize * 101 + GIVEN.fetch_add(1, Ordering::Relaxed);
+        let number = process::id() as usize * 101 + PORTS_ALLOCATED.fetch_add(1, Ordering::Relaxed);
         let port = PORTS.start + (number % PORTS.len()) as u16;
         let address = SocketAddr::from((host, port));
-        try_out(address).is_ok().then_some(address)
+        probe_bind(address).is_ok().then_some(address)
     });
     free.expect("a free port")
 }
 
 /// Briefly binds a socket to `address` without listening. Fails if the address is in use.
-fn try_out(address: SocketAddr) -> io::Result<()> {
+fn probe_bind(address: SocketAddr) -> io::Result<()> {
     let socket = Socket::new(Domain::for_address(address), Type::STREAM, None)?;
     socket.bind(&address.into())?;
     // A process forked concurrently by another thread holds a copy of the socket until it execs.

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 /// The locks on this run's directories. The OS releases them when the process exits.
-static FOLDERS: Mutex<Vec<File>> = Mutex::new(Vec::new());
+static DIR_LOCKS: Mutex<Vec<File>> = Mutex::new(Vec::new());
 
 /// Waits for exclusive use of a machine-wide resource, such as a fixed address. The lock is held
 /// until the returned file is dropped.
@@ -44,7 +44,7 @@ pub fn folder(within: &str, name: &str) -> PathBuf {
         let lock = File::create(within.join(format!("{name}.lock"))).expect("it is writable");
         match lock.try_lock() {
             Ok(()) => {
-                FOLDERS.lock().unwrap_or_else(PoisonError::into_inner).push(lock);
+                DIR_LOCKS.lock().unwrap_or_else(PoisonError::into_inner).push(lock);
                 let folder = within.join(name);
                 // Remove leftovers from an earlier run.
                 let _ = fs::remove_dir_all(&folder);

@@ -3,10 +3,10 @@
 use std::sync::{Condvar, Mutex, PoisonError};
 
 /// The capacity of a small machine: this many quiet clusters, or half as many loaded ones.
-const ROOM: usize = 4;
+const CLUSTER_CAPACITY: usize = 4;
 
-static FREE: Mutex<usize> = Mutex::new(ROOM);
-static GIVEN_BACK: Condvar = Condvar::new();
+static FREE: Mutex<usize> = Mutex::new(CLUSTER_CAPACITY);
+static CAPACITY_RELEASED: Condvar = Condvar::new();
 
 /// A permit to run a cluster, released on drop.
 #[must_use]
@@ -15,18 +15,18 @@ pub struct Turn(usize);
 impl Turn {
     /// Waits for a permit for a cluster that is under load or whose timing is measured.
     pub fn loaded() -> Self {
-        Self::take(2)
+        Self::acquire_capacity(2)
     }
 
     /// Waits for a permit for a cluster that mostly waits for users, elections and disks.
     pub fn quiet() -> Self {
-        Self::take(1)
+        Self::acquire_capacity(1)
     }
 
-    fn take(room: usize) -> Self {
+    fn acquire_capacity(room: usize) -> Self {
         // Poisoning is harmless: a failed test has still stopped its cluster.
         let free = FREE.lock().unwrap_or_else(PoisonError::into_inner);
-        let free = GIVEN_BACK.wait_while(free, |free| *free < room);
+        let free = CAPACITY_RELEASED.wait_while(free, |free| *free < room);
         *free.unwrap_or_else(PoisonError::into_inner) -= room;
         Self(room)
     }
@@ -35,6 +35,6 @@ impl Turn {
 impl Drop for Turn {
     fn drop(&mut self) {
         *FREE.lock().unwrap_or_else(PoisonError::into_inner) += self.0;
-        GIVEN_BACK.notify_all();
+        CAPACITY_RELEASED.notify_all();
     }
 }

@@ -7,9 +7,9 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 /// A child process that is killed on drop, however the test ends.
-struct Running(Child);
+struct KillOnDrop(Child);
 
-impl Drop for Running {
+impl Drop for KillOnDrop {
     fn drop(&mut self) {
         // The process may have exited already.
         let _ = self.0.kill();
@@ -35,7 +35,7 @@ pub fn watch<T>(
     let (answers, output) = io::pipe().expect("a pipe");
     let errors = output.try_clone().expect("a second handle");
     let started = program.stdin(Stdio::null()).stdout(output).stderr(errors).spawn();
-    let _running = Running(started.expect("the program starts"));
+    let _running = KillOnDrop(started.expect("the program starts"));
     // The `Command` also holds the pipe's write end, which would prevent EOF when the process
     // exits.
     drop(program);

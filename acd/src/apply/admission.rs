@@ -18,22 +18,22 @@ use crate::time::Millis;
 /// The outcome of admission: this queue, an overflow queue, a callback or rejection.
 #[derive(Clone, Copy)]
 pub(crate) enum Admission {
-    Here,
+    Admitted,
     Elsewhere(Slot<Queue>, OverflowCause),
     AsCallback(OverflowCause),
-    Nowhere(TurnedAway),
+    NotAdmitted(TurnedAway),
 }
 
 impl Centre {
     /// Decides whether a contact may wait in `queue`, and how it overflows otherwise. Overflow is
     /// limited to one hop: a contact that would overflow again is rejected.
     pub(crate) fn admit(&self, queue: Slot<Queue>, channel: Channel) -> Admission {
-        let Some(why) = self.obstacle(queue) else {
-            return Admission::Here;
+        let Some(why) = self.rejection_cause(queue) else {
+            return Admission::Admitted;
         };
         // Callbacks wait until the queue opens.
-        if self.goes_by(3) && why == TurnedAway::Closed && channel == Channel::Callback {
-            return Admission::Here;
+        if self.supports_level(3) && why == TurnedAway::Closed && channel == Channel::Callback {
+            return Admission::Admitted;
         }
         let config = &self.queues.get(queue).config;
         let (overflow, cause) = match why {
@@ -42,19 +42,19 @@ impl Centre {
         };
         match overflow {
             // Callbacks are the overflow target, so only the hard limit applies to them.
-            Overflow::Callback if self.is_at_ceiling(queue) => Admission::Nowhere(why),
-            Overflow::Callback if channel == Channel::Callback => Admission::Here,
+            Overflow::Callback if self.is_at_hard_limit(queue) => Admission::NotAdmitted(why),
+            Overflow::Callback if channel == Channel::Callback => Admission::Admitted,
             Overflow::Callback if can_become_callback(config, channel) => {
                 Admission::AsCallback(cause)
             }
             Overflow::Queue(other) => {
                 let other = self.queues.find(other.as_str()).filter(|other| {
                     let takes = self.queues.get(*other).config.channels.contains(channel);
-                    takes && self.obstacle(*other).is_none()
+                    takes && self.rejection_cause(*other).is_none()
                 });
-                other.map_or(Admission::Nowhere(why), |o| Admission::Elsewhere(o, cause))
+                other.map_or(Admission::NotAdmitted(why), |o| Admission::Elsewhere(o, cause))
             }
-            Overflow::Callback | Overflow::Reject => Admission::Nowhere(why),
+            Overflow::Callback | Overflow::Reject => Admission::NotAdmitted(why),
         }
     }
 
@@ -65,21 +65,21 @@ impl Centre {
         to: Slot<Queue>,
         channel: Channel,
     ) -> Admission {
-        let is_closed = self.obstacle(to) == Some(TurnedAway::Closed);
-        if !self.goes_by(3) || !is_closed {
-            return Admission::Here;
+        let is_closed = self.rejection_cause(to) == Some(TurnedAway::Closed);
+        if !self.supports_level(3) || !is_closed {
+            return Admission::Admitted;
         }
         match self.admit(to, channel) {
             // Returning to the queue in which the contact timed out would loop forever.
             Admission::Elsewhere(other, _) if other == from => {
-                Admission::Nowhere(TurnedAway::Closed)
+                Admission::NotAdmitted(TurnedAway::Closed)
             }
             admission => admission,
         }
     }
 
     /// Moves a contact that is not currently enqueued to the queue selected by `admission`.
-    pub(crate) fn go_through(
+    pub(crate) fn apply_admission(
         &mut self,
         slot: Slot<Contact>,
         to: Slot<Queue>,
@@ -87,7 +87,7 @@ impl Centre {
         admission: Admission,
     ) {
         match admission {
-            Admission::Here | Admission::Nowhere(_) => self.enter_queue(slot, to, cause),
+            Admission::Admitted | Admission::NotAdmitted(_) => self.enter_queue(slot, to, cause),
             Admission::Elsewhere(other, why) => self.enter_queue(slot, other, why),
             Admission::AsCallback(why) => {
                 self.enter_queue(slot, to, cause);
@@ -97,7 +97,7 @@ impl Centre {
     }
 
     /// Moves an unanswered contact in any stage to the queue selected by `admission`.
-    pub(crate) fn bring(
+    pub(crate) fn move_unanswered(
         &mut self,
         slot: Slot<Contact>,
         to: Slot<Queue>,
@@ -112,11 +112,13 @@ impl Centre {
             }
             _ => {}
         }
-        self.go_through(slot, to, cause, admission);
+        self.apply_admission(slot, to, cause, admission);
         let is_callback = self.contacts.get(slot).waits_as() == Channel::Callback;
         match stage {
-            Stage::Stranded { .. } if self.goes_by(3) && is_callback => self.return_to_queue(slot),
-            Stage::Scheduled { .. } | Stage::Stranded { .. } => self.review_held(slot),
+            Stage::Stranded { .. } if self.supports_level(3) && is_callback => {
+                self.return_to_queue(slot)
+            }
+            Stage::Scheduled { .. } | Stage::Stranded { .. } => self.review_held_callback(slot),
             _ => self.return_to_queue(slot),
         }
     }
@@ -126,15 +128,15 @@ impl Centre {
     pub(crate) fn limit_wait(&mut self, slot: Slot<Contact>) {
         let contact = self.contacts.get(slot);
         let queue = contact.queue;
-        if !self.goes_by(3)
+        if !self.supports_level(3)
             || !contact.channel.needs_ingress()
-            || self.obstacle(queue) != Some(TurnedAway::Closed)
+            || self.rejection_cause(queue) != Some(TurnedAway::Closed)
         {
             return;
         }
         let config = &self.queues.get(queue).config;
         let longest = config.preferred_wait.0.saturating_add(config.offer_timeout.0);
-        let deadline = self.attended_in(Millis(longest));
+        let deadline = self.attended_time_after(Millis(longest));
         let contact = self.contacts.get_mut(slot);
         contact.wait_deadline = contact.wait_deadline.min(deadline);
     }
@@ -146,13 +148,14 @@ impl Centre {
 
     /// Returns whether `queue` has reached the hard length limit, regardless of its configured
     /// maximum.
-    fn is_at_ceiling(&self, queue: Slot<Queue>) -> bool {
+    fn is_at_hard_limit(&self, queue: Slot<Queue>) -> bool {
         self.queues.get(queue).length >= limits::QUEUE_LENGTH_MAX
     }
 
-    pub(crate) fn obstacle(&self, queue: Slot<Queue>) -> Option<TurnedAway> {
+    pub(crate) fn rejection_cause(&self, queue: Slot<Queue>) -> Option<TurnedAway> {
         let queue = self.queues.get(queue);
-        let closed = self.hours_of(queue).is_some_and(|hours| !hours.is_open(self.clocks.now));
+        let closed =
+            self.queue_calendar(queue).is_some_and(|hours| !hours.is_open(self.clocks.now));
         if closed || queue.closure.is_some() {
             Some(TurnedAway::Closed)
         } else if queue.length >= queue.config.length_max {

@@ -24,8 +24,8 @@ impl AgentState {
 
 impl Centre {
     /// Ends the current state period if the agent's state or site changed with the event `told`.
-    pub(crate) fn note_state(&mut self, slot: Slot<Agent>, told: &AgentEvent) {
-        if !self.goes_by(3) {
+    pub(crate) fn record_agent_state(&mut self, slot: Slot<Agent>, told: &AgentEvent) {
+        if !self.supports_level(3) {
             return;
         }
         let agent = self.agents.get(slot);

@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use super::Outcome;
-use super::outgoing::Calling;
+use super::outgoing::OutboundCallRequest;
 use crate::agent::{Agent, Presence, Session};
 use crate::centre::Centre;
 use crate::channel::{Media, Medium};
@@ -35,7 +35,7 @@ impl Centre {
             }
             AgentCommand::NotReady { agent, epoch, reason } => {
                 let slot = self.own_session(principal, &agent, epoch)?;
-                self.ask_not_ready(slot, NotReadyReason::Said(reason));
+                self.request_not_ready(slot, NotReadyReason::Said(reason));
                 Ok(Reply::Done)
             }
             AgentCommand::OpenMedium { agent, epoch, medium } => {
@@ -45,7 +45,7 @@ impl Centre {
             }
             AgentCommand::SessionLost { agent, epoch } => {
                 let slot = self.live_session_of(&agent, epoch)?;
-                self.lose_session(slot);
+                self.on_session_lost(slot);
                 Ok(Reply::Done)
             }
             AgentCommand::SetReady { agent } => {
@@ -55,7 +55,7 @@ impl Centre {
             }
             AgentCommand::SetNotReady { agent, reason } => {
                 let slot = self.logged_in(&agent)?;
-                self.ask_not_ready(slot, NotReadyReason::Supervisor(reason));
+                self.request_not_ready(slot, NotReadyReason::Supervisor(reason));
                 Ok(Reply::Done)
             }
             AgentCommand::ForceLogOut { agent } => {
@@ -63,7 +63,7 @@ impl Centre {
                 if self.agents.get(slot).session.is_none() {
                     return Err(Rejection::StaleSession { agent: agent.as_str().into() });
                 }
-                self.lose_work(slot, false);
+                self.release_agent_work(slot, false);
                 self.go_offline(slot, AgentEvent::LoggedOut);
                 Ok(Reply::Done)
             }
@@ -80,7 +80,8 @@ impl Centre {
                 Ok(Reply::Done)
             }
             AgentCommand::Call { agent, epoch, contact, queue, number, attributes } => {
-                let asked = Calling { agent, epoch, contact, queue, number, attributes };
+                let asked =
+                    OutboundCallRequest { agent, epoch, contact, queue, number, attributes };
                 self.call_customer(principal, asked)
             }
         }
@@ -141,13 +142,13 @@ impl Centre {
             Presence::Ready | Presence::NotReady(_) => (false, false),
         };
         let event = AgentEvent::LoggedIn { epoch, node, site: site_id, instead_of };
-        self.tell_agent(slot, event);
+        self.emit_agent_event(slot, event);
         if was_out {
             let presence = match &self.agents.get(slot).presence {
                 Presence::NotReady(reason) => AgentEvent::NotReady { reason: reason.clone() },
                 _ => AgentEvent::Ready,
             };
-            self.tell_agent(slot, presence);
+            self.emit_agent_event(slot, presence);
         }
         let stretch = self.agents.get(slot).stretch.as_deref();
         let goes_on = stretch.is_some_and(|stretch| stretch.since < stretch.began);
@@ -194,7 +195,7 @@ impl Centre {
         if agent.work.iter().any(is_live) || !agent.passed_on.is_empty() {
             return Err(Rejection::AgentBusy { agent: agent.id().as_str().into() });
         }
-        self.lose_work(slot, false);
+        self.release_agent_work(slot, false);
         self.go_offline(slot, AgentEvent::LoggedOut);
         Ok(Reply::Done)
     }
@@ -206,7 +207,7 @@ impl Centre {
         agent.presence = Presence::Offline;
         agent.pending = None;
         self.change_phone(slot, |agent| (agent.session, agent.session_phone) = (None, None));
-        self.tell_agent(slot, event);
+        self.emit_agent_event(slot, event);
         self.touch(slot);
     }
 
@@ -228,21 +229,21 @@ impl Centre {
         agent.pending = None;
         agent.presence = Presence::Ready;
         self.become_idle(slot);
-        self.tell_agent(slot, AgentEvent::Ready);
+        self.emit_agent_event(slot, AgentEvent::Ready);
         self.touch(slot);
         if let Some(reason) = other_call {
-            self.ask_not_ready(slot, reason);
+            self.request_not_ready(slot, reason);
         }
     }
 
     /// Sets the agent not ready, immediately if idle and otherwise once free.
-    pub(crate) fn ask_not_ready(&mut self, slot: Slot<Agent>, reason: NotReadyReason) {
+    pub(crate) fn request_not_ready(&mut self, slot: Slot<Agent>, reason: NotReadyReason) {
         if !self.agents.get(slot).is_busy() {
             self.set_not_ready(slot, reason);
             return;
         }
         self.agents.get_mut(slot).pending = Some(reason.clone());
-        self.tell_agent(slot, AgentEvent::NotReadyWhenFree { reason });
+        self.emit_agent_event(slot, AgentEvent::NotReadyWhenFree { reason });
         self.touch(slot);
     }
 
@@ -259,7 +260,7 @@ impl Centre {
             }
             presence => *presence = Presence::NotReady(reason.clone()),
         }
-        self.tell_agent(slot, AgentEvent::NotReady { reason });
+        self.emit_agent_event(slot, AgentEvent::NotReady { reason });
         self.touch(slot);
     }
 
@@ -270,15 +271,15 @@ impl Centre {
         }
         let open = agent.closed_media.without(medium);
         self.agents.get_mut(slot).closed_media = open;
-        self.tell_agent(slot, AgentEvent::MediumOpened { medium });
+        self.emit_agent_event(slot, AgentEvent::MediumOpened { medium });
         self.touch(slot);
     }
 
     /// Handles the loss of a session's connection, node or site. Offers are requeued immediately;
     /// conversations continue because the talk path may still be up.
-    pub(crate) fn lose_session(&mut self, slot: Slot<Agent>) {
+    pub(crate) fn on_session_lost(&mut self, slot: Slot<Agent>) {
         self.account(slot);
-        let deadline = self.attended_in(self.settings.unreachable_for);
+        let deadline = self.attended_time_after(self.settings.unreachable_for);
         let agent = self.agents.get_mut(slot);
         let before = match &agent.presence {
             Presence::Offline | Presence::Unreachable { .. } => return,
@@ -286,20 +287,20 @@ impl Centre {
             Presence::NotReady(reason) => Some(agent.pending.take().unwrap_or(reason.clone())),
         };
         agent.presence = Presence::Unreachable { deadline, before };
-        self.tell_agent(slot, AgentEvent::Unreachable);
+        self.emit_agent_event(slot, AgentEvent::Unreachable);
         self.touch(slot);
-        self.lose_work(slot, self.has_phone_left(slot));
+        self.release_agent_work(slot, self.has_surviving_phone(slot));
     }
 
     /// Requeues a departed agent's offers and orphans its conversations. An accepted call is kept
     /// if `has_phone` is set.
-    pub(super) fn lose_work(&mut self, slot: Slot<Agent>, has_phone: bool) {
+    pub(super) fn release_agent_work(&mut self, slot: Slot<Agent>, has_phone: bool) {
         for contact in self.agents.get(slot).work.clone() {
             // Closing a contact also closes its consultations.
             let Some(found) = self.contacts.try_get(contact) else { continue };
             match found.stage {
                 Stage::Accepted { with, .. } if found.is_outgoing() => {
-                    self.end_call(contact, with, None);
+                    self.close_failed_outbound(contact, with, None);
                 }
                 // The call may already be connected. The ingress reports the outcome before the
                 // deadline.
@@ -316,8 +317,8 @@ impl Centre {
 
     /// Handles the loss of the phones at a lost site, for agents whose sessions there were already
     /// lost.
-    pub(crate) fn lose_phones(&mut self, site: Slot<Site>) {
-        if !self.goes_by(3) {
+    pub(crate) fn on_phones_lost(&mut self, site: Slot<Site>) {
+        if !self.supports_level(3) {
             return;
         }
         let mut agents: Vec<Slot<Agent>> = self.agents.slots().collect();
@@ -327,17 +328,17 @@ impl Centre {
         });
         agents.sort_unstable_by_key(|slot| self.agents.get(*slot).seq);
         for agent in agents {
-            self.lose_work(agent, false);
+            self.release_agent_work(agent, false);
         }
     }
 
     /// Returns whether the agent's phone outlives the session, so that ingresses can still ring it
     /// for accepted calls.
-    fn has_phone_left(&self, slot: Slot<Agent>) -> bool {
+    fn has_surviving_phone(&self, slot: Slot<Agent>) -> bool {
         let agent = self.agents.get(slot);
         let is_city_lost = agent
             .session
             .is_some_and(|session| self.sites.get(session.site).state == SiteState::Lost);
-        self.goes_by(3) && agent.rings().is_some() && !is_city_lost
+        self.supports_level(3) && agent.rings().is_some() && !is_city_lost
     }
 }

@@ -18,14 +18,14 @@ use crate::queue::Queue;
 use crate::record::Outcome as Ending;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
-use crate::roles::FOR_CUSTOMERS;
+use crate::roles::CUSTOMER_ACTION_ROLES;
 use crate::table::Slot;
 use crate::time::{AttendedTime, LogTime, Millis};
 
 impl Centre {
     // -- Opening hours --------------------------------------------------------------------------------
 
-    pub(crate) fn hours_of(&self, queue: &Queue) -> Option<&Calendar> {
+    pub(crate) fn queue_calendar(&self, queue: &Queue) -> Option<&Calendar> {
         let calendar = self.calendars.by_key(queue.config.calendar.as_ref()?.as_str())?;
         Some(&calendar.config)
     }
@@ -34,22 +34,22 @@ impl Centre {
     pub(super) fn opens(&self, queue: Slot<Queue>, from: LogTime) -> LogTime {
         let queue = self.queues.get(queue);
         let from = queue.closure.map_or(from, |closure| closure.until.max(from));
-        self.hours_of(queue).map_or(from, |hours| hours.opens(from))
+        self.queue_calendar(queue).map_or(from, |hours| hours.opens(from))
     }
 
     /// Returns the time after which a waiting callback is no longer placed today.
-    pub(crate) fn last_call(&self, contact: &Contact) -> Option<LogTime> {
-        if !self.goes_by(3) || contact.waits_as() != Channel::Callback {
+    pub(crate) fn callback_cutoff(&self, contact: &Contact) -> Option<LogTime> {
+        if !self.supports_level(3) || contact.waits_as() != Channel::Callback {
             return None;
         }
-        self.hours_of(self.queues.get(contact.queue))?.closes(self.clocks.now)
+        self.queue_calendar(self.queues.get(contact.queue))?.closes(self.clocks.now)
     }
 
     /// Schedules a callback for when its closed queue opens, keeping its queue position, and
     /// returns whether it did so. An island always defers callbacks to the cluster.
     pub(crate) fn is_held(&mut self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get(slot);
-        if !self.goes_by(3) || contact.waits_as() != Channel::Callback {
+        if !self.supports_level(3) || contact.waits_as() != Channel::Callback {
             return false;
         }
         let opens = match self.island {
@@ -69,7 +69,7 @@ impl Centre {
     ///
     /// The state does not record which of them began as a call, so the ingress must withdraw each
     /// explicitly. An extra call is better than a forgotten customer.
-    pub(crate) fn begin_callbacks(&mut self) {
+    pub(crate) fn migrate_callbacks(&mut self) {
         let all: Vec<_> = self.contacts.slots().collect();
         for slot in all {
             let contact = self.contacts.get(slot);
@@ -86,7 +86,7 @@ impl Centre {
         }
         for slot in self.stranded_callbacks(|_| true) {
             let Some(contact) = self.contacts.try_get(slot) else { continue };
-            if self.is_gone(&contact.ingress) {
+            if self.is_ingress_detached(&contact.ingress) {
                 // Restart the stranding deadline under the new rules.
                 self.strand(slot);
             } else {
@@ -97,21 +97,21 @@ impl Centre {
 
     /// Re-evaluates a queue's callbacks after its opening hours change.
     pub(crate) fn review_callbacks(&mut self, queue: Slot<Queue>) {
-        if !self.goes_by(3) {
+        if !self.supports_level(3) {
             return;
         }
         for slot in self.contacts_of(queue) {
             let contact = self.contacts.get(slot);
             if contact.stage == Stage::Queued && contact.waits_as() == Channel::Callback {
-                self.wait_anew(slot);
+                self.refresh_demand(slot);
             } else {
-                self.review_held(slot);
+                self.review_held_callback(slot);
             }
         }
     }
 
     /// Recomputes the time at which a callback held for a closed queue becomes due.
-    pub(crate) fn review_held(&mut self, slot: Slot<Contact>) {
+    pub(crate) fn review_held_callback(&mut self, slot: Slot<Contact>) {
         let contact = self.contacts.get(slot);
         let Stage::Scheduled { until: before } = contact.stage else { return };
         if !contact.callback().held {
@@ -130,14 +130,14 @@ impl Centre {
         let contact = self.contacts.get_mut(slot);
         contact.stage = Stage::Scheduled { until };
         contact.review = Some(until);
-        self.tell_contact(slot, ContactEvent::Scheduled { until });
+        self.emit_contact_event(slot, ContactEvent::Scheduled { until });
     }
 
     // -- Customers ------------------------------------------------------------------------------------
 
     /// Returns whether the contact is a callback whose customer has not been reached yet.
-    pub(crate) fn is_called_back(&self, slot: Slot<Contact>) -> bool {
-        self.goes_by(3) && self.contacts.get(slot).waits_as() == Channel::Callback
+    pub(crate) fn is_pending_callback(&self, slot: Slot<Contact>) -> bool {
+        self.supports_level(3) && self.contacts.get(slot).waits_as() == Channel::Callback
     }
 
     pub(crate) fn withdraw_callback(&mut self, principal: &PrincipalId, id: &ContactId) -> Outcome {
@@ -158,15 +158,15 @@ impl Centre {
     /// exists for an ingress to hold. A connector also takes over callbacks released by other
     /// connectors.
     pub(crate) fn resume_callbacks(&mut self, ingress: &PrincipalId) {
-        if !self.goes_by(3) {
+        if !self.supports_level(3) {
             return;
         }
         let site = self.connectors().find(|(id, _)| *id == ingress).map(|(_, site)| site.clone());
         if site.is_some() {
-            self.call_again_soon(ingress);
+            self.expedite_retries(ingress);
         }
         let takes = |contact: &Contact| {
-            contact.ingress == *ingress || site.is_some() && self.is_left(contact)
+            contact.ingress == *ingress || site.is_some() && self.is_callback_released(contact)
         };
         for slot in self.stranded_callbacks(takes) {
             // A callback that expired may have closed its consultations too.
@@ -174,7 +174,7 @@ impl Centre {
             if contact.ingress != *ingress
                 && let Some(site) = &site
             {
-                self.give_to(slot, ingress.clone(), site);
+                self.reassign_callback(slot, ingress.clone(), site);
             }
             self.resume_callback(slot);
         }
@@ -185,13 +185,13 @@ impl Centre {
     ///
     /// The connector reports its live calls immediately. The remaining customers are not in a call,
     /// so the retry pause does not apply to them.
-    fn call_again_soon(&mut self, connector: &PrincipalId) {
+    fn expedite_retries(&mut self, connector: &PrincipalId) {
         let soon = self.clocks.now.plus(limits::NO_LINE_FOR);
         let waits = |slot: &Slot<Contact>| {
             let contact = self.contacts.get(*slot);
             contact.ingress == *connector
                 && !contact.callback().hung_up
-                && awaits_report(contact).is_some_and(|until| until > soon)
+                && unreported_retry_time(contact).is_some_and(|until| until > soon)
         };
         let mut contacts: Vec<Slot<Contact>> = self.contacts.slots().filter(waits).collect();
         contacts.sort_unstable_by_key(|slot| self.contacts.get(*slot).place());
@@ -201,39 +201,40 @@ impl Centre {
     }
 
     fn resume_callback(&mut self, slot: Slot<Contact>) {
-        self.tell_contact(slot, ContactEvent::Resumed);
+        self.emit_contact_event(slot, ContactEvent::Resumed);
         self.return_to_queue(slot);
     }
 
     // -- Connector failover -----------------------------------------------------------------------
 
     /// Returns whether another connector could place this callback.
-    pub(crate) fn may_be_handed_over(&self, slot: Slot<Contact>) -> bool {
-        self.is_called_back(slot) && self.is_replaceable(&self.contacts.get(slot).ingress)
+    pub(crate) fn can_fail_over(&self, slot: Slot<Contact>) -> bool {
+        self.is_pending_callback(slot) && self.is_replaceable(&self.contacts.get(slot).ingress)
     }
 
     /// Returns whether another connector can replace `ingress`. This holds for connectors, and for
     /// principals that have lost the roles needed to reconnect, whose former kind is unknown.
     fn is_replaceable(&self, ingress: &PrincipalId) -> bool {
-        self.site_of_connector(ingress).is_some() || !self.holds_any(ingress, FOR_CUSTOMERS)
+        self.site_of_connector(ingress).is_some()
+            || !self.has_any_role(ingress, CUSTOMER_ACTION_ROLES)
     }
 
     /// Returns the time until which a callback is reserved for its own ingress.
     ///
     /// No other connector takes over while that ingress may have the customer on a call, so a
     /// customer is never called by two connectors at once.
-    pub(crate) fn left_at(&self, contact: &Contact) -> AttendedTime {
+    pub(crate) fn reserved_until(&self, contact: &Contact) -> AttendedTime {
         if !self.is_replaceable(&contact.ingress) {
             return contact.wait_deadline;
         }
-        let soonest = self.attended_in(limits::CALLBACKS_LEFT_AFTER);
+        let soonest = self.attended_time_after(limits::CALLBACKS_LEFT_AFTER);
         soonest.max(contact.callback().called_until).min(contact.wait_deadline)
     }
 
     /// Records, when an agent accepts a callback, how long its ingress may have the customer on a
     /// call: until `connected_by` plus the maximum talk time.
-    pub(crate) fn may_be_called(&mut self, slot: Slot<Contact>, connected_by: AttendedTime) {
-        if self.is_called_back(slot) {
+    pub(crate) fn reserve_callback(&mut self, slot: Slot<Contact>, connected_by: AttendedTime) {
+        if self.is_pending_callback(slot) {
             let queue = self.contacts.get(slot).queue;
             let longest = self.queues.get(queue).config.handle_max.min(limits::CALLED_BACK_FOR);
             self.contacts.get_mut(slot).callback_mut().called_until = connected_by.plus(longest);
@@ -241,16 +242,16 @@ impl Centre {
     }
 
     /// Records that the ingress reported the latest call attempt as failed.
-    pub(crate) fn is_called_no_more(&mut self, slot: Slot<Contact>) {
+    pub(crate) fn clear_callback_reservation(&mut self, slot: Slot<Contact>) {
         if self.contacts.get(slot).callback().called_until != AttendedTime::default() {
             self.contacts.get_mut(slot).callback_mut().called_until = AttendedTime::default();
-            self.leaves_line(slot);
+            self.on_customer_disconnected(slot);
         }
     }
 
     /// Returns whether any connector may take over a stranded callback. Its only remaining deadline
     /// is then the end of its wait.
-    fn is_left(&self, contact: &Contact) -> bool {
+    fn is_callback_released(&self, contact: &Contact) -> bool {
         let is_last = |deadline| deadline >= contact.wait_deadline;
         matches!(contact.stage, Stage::Stranded { deadline } if is_last(deadline))
             && self.clocks.attended() >= contact.callback().called_until
@@ -259,14 +260,15 @@ impl Centre {
 
     /// Returns whether a stranded callback's deadline means a failover rather than the end of its
     /// wait.
-    pub(crate) fn may_be_left(&self, slot: Slot<Contact>) -> bool {
-        self.is_called_back(slot) && self.clocks.attended() < self.contacts.get(slot).wait_deadline
+    pub(crate) fn is_failover_deadline(&self, slot: Slot<Contact>) -> bool {
+        self.is_pending_callback(slot)
+            && self.clocks.attended() < self.contacts.get(slot).wait_deadline
     }
 
     /// Releases a callback whose connector has not returned. Another connector takes it over now or
     /// on connecting.
-    pub(crate) fn leave_callback(&mut self, slot: Slot<Contact>) {
-        if self.pass_to_next(slot) {
+    pub(crate) fn release_callback(&mut self, slot: Slot<Contact>) {
+        if self.assign_next_connector(slot) {
             return self.resume_callback(slot);
         }
         let contact = self.contacts.get_mut(slot);
@@ -275,24 +277,16 @@ impl Centre {
 
     /// Returns whether `principal` is a connector other than the contact's own. Permission to act
     /// for other ingresses does not mean that it carries their calls.
-    pub(crate) fn is_of_another_connector(
-        &self,
-        slot: Slot<Contact>,
-        principal: &PrincipalId,
-    ) -> bool {
-        self.goes_by(3)
+    pub(crate) fn is_foreign_contact(&self, slot: Slot<Contact>, principal: &PrincipalId) -> bool {
+        self.supports_level(3)
             && self.contacts.get(slot).ingress != *principal
             && self.site_of_connector(principal).is_some()
     }
 
-    /// Like `is_of_another_connector`, for callbacks only.
-    pub(crate) fn is_called_by_another(
-        &self,
-        slot: Slot<Contact>,
-        principal: &PrincipalId,
-    ) -> bool {
+    /// Like `is_foreign_contact`, for callbacks only.
+    pub(crate) fn is_foreign_callback(&self, slot: Slot<Contact>, principal: &PrincipalId) -> bool {
         self.contacts.get(slot).channel == Channel::Callback
-            && self.is_of_another_connector(slot, principal)
+            && self.is_foreign_contact(slot, principal)
     }
 
     /// Returns whether a connector is reporting on a call that another, live connector may be
@@ -300,7 +294,7 @@ impl Centre {
     ///
     /// The reporter knows only that the leg to a phone at its site ended, so its report counts only
     /// if the other connector is gone.
-    pub(crate) fn is_known_better(
+    pub(crate) fn is_secondary_report(
         &self,
         slot: Slot<Contact>,
         principal: &PrincipalId,
@@ -309,17 +303,19 @@ impl Centre {
         let contact = self.contacts.get(slot);
         let latest = match contact.stage {
             Stage::Accepted { with, .. } => Some(with.token),
-            _ if awaits_report(contact).is_some() => contact.past_offers.last().map(|o| o.token),
+            _ if unreported_retry_time(contact).is_some() => {
+                contact.past_offers.last().map(|o| o.token)
+            }
             _ => None,
         };
         latest == Some(token)
-            && self.is_called_by_another(slot, principal)
-            && !self.is_gone(&contact.ingress)
+            && self.is_foreign_callback(slot, principal)
+            && !self.is_ingress_detached(&contact.ingress)
     }
 
     /// Ends the callback attempts of lost `connectors` after an operator has confirmed that their
     /// site is down.
-    pub(crate) fn give_up_calls(&mut self, connectors: &[PrincipalId]) {
+    pub(crate) fn abort_callback_attempts(&mut self, connectors: &[PrincipalId]) {
         let may_talk = |slot: &Slot<Contact>| {
             let contact = self.contacts.get(*slot);
             connectors.contains(&contact.ingress)
@@ -332,16 +328,16 @@ impl Centre {
             // The pause may instead be due to a customer who rejected the call, or to a closed
             // queue.
             let is_paused = matches!(contact.stage, Stage::Scheduled { .. })
-                && (contact.callback().hung_up || awaits_report(contact).is_none());
-            self.is_called_no_more(slot);
+                && (contact.callback().hung_up || unreported_retry_time(contact).is_none());
+            self.clear_callback_reservation(slot);
             if !is_paused {
-                self.call_from_elsewhere(slot);
+                self.fail_over_callback(slot);
             }
         }
     }
 
     /// Ends the current attempt and reschedules the callback on another connector, if there is one.
-    fn call_from_elsewhere(&mut self, slot: Slot<Contact>) {
+    fn fail_over_callback(&mut self, slot: Slot<Contact>) {
         let stage = self.contacts.get(slot).stage;
         match stage {
             // If the call is in fact connected, the connector reports it on reconnecting.
@@ -349,7 +345,7 @@ impl Centre {
             Stage::Scheduled { .. } | Stage::Stranded { .. } => {}
             _ => return,
         }
-        let again = self.after_no_line(slot);
+        let again = self.reroute_after_trunk_busy(slot);
         match stage {
             Stage::Scheduled { .. } => self.reschedule(slot, again),
             _ => self.schedule(slot, again),
@@ -358,7 +354,7 @@ impl Centre {
 
     /// Reassigns a callback to the next connector by name, preferring sites in service. Returns
     /// `false` if there is none.
-    fn pass_to_next(&mut self, slot: Slot<Contact>) -> bool {
+    fn assign_next_connector(&mut self, slot: Slot<Contact>) -> bool {
         let own = &self.contacts.get(slot).ingress;
         if !self.is_replaceable(own) {
             return false;
@@ -370,11 +366,11 @@ impl Centre {
         let Some((id, site)) = next.map(|(id, site)| (id.clone(), site.clone())) else {
             return false;
         };
-        self.give_to(slot, id, &site);
+        self.reassign_callback(slot, id, &site);
         true
     }
 
-    fn give_to(&mut self, slot: Slot<Contact>, to: PrincipalId, site: &SiteId) {
+    fn reassign_callback(&mut self, slot: Slot<Contact>, to: PrincipalId, site: &SiteId) {
         if let Some(site) = self.sites.find(site.as_str()) {
             let contact = self.contacts.get_mut(slot);
             (contact.ingress, contact.site) = (to, site);
@@ -383,24 +379,24 @@ impl Centre {
 
     /// Returns whether a no-line failure concerns the callback's customer leg. If the agent's phone
     /// is in another call, it was not rung and the state of the customer leg is unknown.
-    pub(crate) fn may_lack_line(&self, slot: Slot<Contact>, agent: Slot<Agent>) -> bool {
+    pub(crate) fn is_customer_leg_failure(&self, slot: Slot<Contact>, agent: Slot<Agent>) -> bool {
         let agent = self.agents.get(agent);
         // An agent who has since become ready could get the same offer again immediately.
         let was_not_rung = agent.phone_in_use && agent.pending.is_some();
-        self.is_called_back(slot) && !(self.goes_by(4) && was_not_rung)
+        self.is_pending_callback(slot) && !(self.supports_level(4) && was_not_rung)
     }
 
     /// Ends an offer because no trunk channel to the customer was free, and schedules a retry.
-    pub(crate) fn lacks_line(&mut self, slot: Slot<Contact>, with: Engagement) {
+    pub(crate) fn on_trunk_busy(&mut self, slot: Slot<Contact>, with: Engagement) {
         self.end_offer(slot, with, OfferEnd::BridgeFailed);
-        let again = self.after_no_line(slot);
+        let again = self.reroute_after_trunk_busy(slot);
         self.schedule(slot, again);
     }
 
     /// Passes the callback to another connector, if any, after a no-line failure. Returns the retry
     /// time.
-    fn after_no_line(&mut self, slot: Slot<Contact>) -> LogTime {
-        self.pass_to_next(slot);
+    fn reroute_after_trunk_busy(&mut self, slot: Slot<Contact>) -> LogTime {
+        self.assign_next_connector(slot);
         self.clocks.now.plus(limits::NO_LINE_FOR)
     }
 
@@ -419,12 +415,12 @@ impl Centre {
 
     /// Handles a callback that did not reach the customer: retries after a pause, or closes it
     /// after the last attempt.
-    pub(crate) fn call_in_vain(&mut self, slot: Slot<Contact>, with: Engagement) {
+    pub(crate) fn on_callback_unreached(&mut self, slot: Slot<Contact>, with: Engagement) {
         self.end_offer(slot, with, OfferEnd::BridgeFailed);
         if self.count_attempt(slot) {
             self.close_unanswered(slot, Ending::Unreached);
         } else {
-            self.call_again_later(slot);
+            self.schedule_callback_retry(slot);
         }
     }
 
@@ -432,23 +428,23 @@ impl Centre {
     ///
     /// The ingress may not have dialled, so an attempt counts only once it reports one or the
     /// customer hung up. The retry pause still applies so that agents are not rung repeatedly.
-    pub(crate) fn await_report(&mut self, slot: Slot<Contact>, with: Engagement) {
+    pub(crate) fn on_callback_connect_timeout(&mut self, slot: Slot<Contact>, with: Engagement) {
         self.end_offer(slot, with, OfferEnd::BridgeTimeout);
         if self.contacts.get(slot).callback().hung_up && self.count_attempt(slot) {
             self.close_unanswered(slot, Ending::Unreached);
         } else {
-            self.call_again_later(slot);
+            self.schedule_callback_retry(slot);
         }
     }
 
-    fn call_again_later(&mut self, slot: Slot<Contact>) {
+    fn schedule_callback_retry(&mut self, slot: Slot<Contact>) {
         let pause = self.queues.get(self.contacts.get(slot).queue).callbacks.pause;
         self.schedule(slot, self.clocks.now.plus(pause));
     }
 
     /// Applies a failure report that arrives after the offer's connect timeout, as happens when an
     /// unresponsive phone takes longer to fail. Returns `false` if no such offer exists.
-    pub(crate) fn report_late(
+    pub(crate) fn on_late_failure_report(
         &mut self,
         slot: Slot<Contact>,
         token: OfferToken,
@@ -466,15 +462,16 @@ impl Centre {
         let site = contact.site;
         // A hang-up has already been counted.
         let is_called = contact.waits_as() == Channel::Callback && !contact.callback().hung_up;
-        let again = awaits_report(contact).filter(|_| is_latest);
+        let again = unreported_retry_time(contact).filter(|_| is_latest);
         let unanswered = self.unanswered(slot);
         if is_latest {
-            self.is_called_no_more(slot);
+            self.clear_callback_reservation(slot);
         }
         if let Some(agent) = self.agents.find(agent.as_str()) {
             let session = self.agents.get(agent).session;
-            let why = session.map_or(why, |session| self.of_phone(agent, session.site, why));
-            self.blame_agent(agent, unanswered, why);
+            let why = session
+                .map_or(why, |session| self.classify_phone_failure(agent, session.site, why));
+            self.suspend_agent_offers(agent, unanswered, why);
             if let (Some(BridgeFailure::AgentSiteUnreachable), Some(session)) = (why, session) {
                 self.cut_off(site, session.site);
             }
@@ -499,7 +496,7 @@ impl Centre {
                 self.review_contact(slot);
             }
         } else if again.is_some() || is_latest && matches!(contact.stage, Stage::Stranded { .. }) {
-            self.call_from_elsewhere(slot);
+            self.fail_over_callback(slot);
         }
         true
     }
@@ -516,7 +513,7 @@ impl Centre {
 
 /// Returns the retry time of a callback whose latest attempt has no reported outcome, or `None` if
 /// it is waiting for another reason.
-fn awaits_report(contact: &Contact) -> Option<LogTime> {
+fn unreported_retry_time(contact: &Contact) -> Option<LogTime> {
     let callback = contact.callback();
     let is_unsaid = callback.called_until != AttendedTime::default() && !callback.held;
     match contact.stage {

@@ -30,7 +30,7 @@ impl Centre {
             limit(config.list.kinds(), others + 1, limits::CHOICES_MAX)?;
         }
         let revision = Revision(old.unwrap_or_default().0 + 1);
-        let options = options.or_later_of(there, rules);
+        let options = options.with_newer_fields(there, rules);
         self.choices.insert(place.clone(), ChoiceEntry { config, revision, options });
         self.revised(place.0.kind(), place.1.as_str(), revision)
     }
@@ -51,7 +51,7 @@ impl Centre {
     }
 
     /// Moves dispositions restricted to queue `instead` to its successor.
-    pub(crate) fn limit_choices_to(&mut self, successor: &QueueId, instead: &QueueId) {
+    pub(crate) fn reassign_dispositions(&mut self, successor: &QueueId, instead: &QueueId) {
         let mut changed = alloc::vec::Vec::new();
         for ((list, id), entry) in &mut self.choices {
             let queues = &mut entry.config.queues;
@@ -64,7 +64,7 @@ impl Centre {
             changed.push((list.kind(), id.clone(), entry.revision));
         }
         for (kind, id, revision) in changed {
-            self.tell_revision(kind, id.as_str(), revision);
+            self.emit_revision(kind, id.as_str(), revision);
         }
     }
 

@@ -24,7 +24,7 @@ impl Centre {
     /// Closes a contact that is not enqueued. If an agent has the contact, the agent's part is
     /// counted as handled or given up as an orphan.
     pub(crate) fn close(&mut self, slot: Slot<Contact>, outcome: Outcome) {
-        self.clamp_way(slot);
+        self.clamp_history(slot);
         let stage = self.contacts.get(slot).stage;
         let (now, ended) = (self.clocks.now, self.event_time(slot));
         let wrap_up = match stage {
@@ -38,7 +38,7 @@ impl Centre {
         self.end_consultations(slot);
         let contact = self.contacts.remove(slot);
         self.calls.remove(slot, &contact);
-        let others = match self.goes_by(4) {
+        let others = match self.supports_level(4) {
             true => self.other_calls(slot, &contact),
             false => Vec::new(),
         };
@@ -111,19 +111,19 @@ impl Centre {
             about: Attributes::default(),
         });
         let said = contact.details.map(|details| self.add_details(&mut record, *details));
-        if self.goes_by(3) {
+        if self.supports_level(3) {
             let target = |queue: &QueueId| target_of(&self.queues, queue);
             record.targets = if record.was_in_one_queue() {
                 Vec::from([self.queues.get(contact.queue).config.target])
             } else {
                 record.queues().into_iter().map(target).collect()
             };
-            let knows_closed = self.goes_by(4);
+            let knows_closed = self.supports_level(4);
             let tally = Arc::make_mut(&mut self.tally);
             match ended < now {
                 // The current statistics interval may have begun after the backdated end.
                 true => tally.add_earlier_contact(&record),
-                false => tally.add_contact_by(&record, target, knows_closed),
+                false => tally.add_contact_with(&record, target, knows_closed),
             }
         }
         let id = contact.id;
@@ -132,7 +132,7 @@ impl Centre {
         for what in said.unwrap_or_default() {
             self.events.push(Event::Contact { contact: id.clone(), what });
         }
-        self.review_held_for_line(others);
+        self.review_held_callbacks(others);
     }
 
     /// Copies a contact's rarely used fields into its record. Returns events for earlier agents'
@@ -155,7 +155,7 @@ impl Centre {
             about,
             erased,
         } = details;
-        record.wrap_up.0 = record.wrap_up.0.saturating_add(self.wrap_up_of(&earlier).0);
+        record.wrap_up.0 = record.wrap_up.0.saturating_add(self.total_wrap_up(&earlier).0);
         // The last agent's disposition wins.
         let mut said = earlier.iter().rev();
         record.disposition = disposition.or_else(|| said.find_map(|e| e.disposition.clone()));
@@ -163,9 +163,9 @@ impl Centre {
         record.resolved = resolved.or_else(|| said.find_map(|e| e.resolved));
         (record.recording, record.consult_of) = (recording, consult_of);
         (record.origin, record.about) = (origin, about);
-        let others = said_otherwise(earlier, record.disposition.as_ref(), record.resolved);
+        let others = disposition_amendments(earlier, record.disposition.as_ref(), record.resolved);
         if let Some(customer) = erased {
-            self.make_nameless(record, customer);
+            self.anonymise_record(record, customer);
         }
         others
     }
@@ -176,12 +176,12 @@ impl Centre {
         let (queue, site) = (contact.queue, contact.site);
         let target = self.queues.get(queue).config.target;
         let waited = self.event_time(slot).since(contact.entered_queue);
-        let knows_closed = self.goes_by(4);
+        let knows_closed = self.supports_level(4);
         let (now, settings) = (self.clocks.now, &self.settings);
         let count = |c: &mut QueueCounters| {
-            c.end_unanswered(outcome, waited, target);
+            c.count_unanswered_close(outcome, waited, target);
             if knows_closed {
-                c.end_closed(outcome);
+                c.count_if_queue_closed(outcome);
             }
         };
         if self.is_customer(slot) {
@@ -213,7 +213,7 @@ impl Centre {
     pub(crate) fn count_handled(&mut self, slot: Slot<Contact>, with: Engagement, wrap_up: Millis) {
         let contact = self.contacts.get(slot);
         let (talk, hold, queue) = (contact.talk_here, contact.hold_here, contact.queue);
-        if contact.calls_customer() {
+        if contact.is_outbound_to_customer() {
             return self.count_outgoing(queue, with.agent, |c| c.handle(talk, hold, wrap_up));
         }
         if !self.is_customer(slot) {
@@ -238,7 +238,7 @@ impl Centre {
         waited: Millis,
         cause: OverflowCause,
     ) {
-        let was_closed = cause == OverflowCause::Closed && self.goes_by(4);
+        let was_closed = cause == OverflowCause::Closed && self.supports_level(4);
         let (now, settings) = (self.clocks.now, &self.settings);
         let count = |c: &mut QueueCounters| c.overflow(waited, was_closed);
         self.queues.get_mut(queue).metrics.count(now, settings, count);
@@ -251,7 +251,7 @@ impl Centre {
         let details = self.contacts.get(slot).details.as_deref();
         for consult in details.map(|details| details.consults.clone()).unwrap_or_default() {
             if let Some(second) = self.contacts.find(consult.as_str()) {
-                self.end_question(second);
+                self.cancel_consultation(second);
             }
         }
     }
@@ -303,7 +303,7 @@ impl Centre {
 
 /// Returns earlier agents' dispositions that differ from the record's, as amendments to emit after
 /// the record.
-fn said_otherwise(
+fn disposition_amendments(
     earlier: Vec<Earlier>,
     disposition: Option<&Label>,
     resolved: Option<bool>,

@@ -32,19 +32,19 @@ impl Centre {
             }
             ClusterCommand::Tick => Ok(self.time()),
             ClusterCommand::TermStarted { leader, gap } => {
-                self.require_first()?;
+                self.require_first_in_entry()?;
                 self.find_node(leader)?;
                 if !mutated!(self, DeadlineInGap) {
                     self.add_gap(gap);
                 }
-                self.leave_time_to_islands(gap);
+                self.exclude_island_gap(gap);
                 self.fire_due();
                 self.events.push(Event::TermStarted { leader, gap });
                 Ok(self.time())
             }
             ClusterCommand::SetTime { to } => {
-                self.require_first()?;
-                let from = self.move_time(to)?;
+                self.require_first_in_entry()?;
+                let from = self.advance_log_time(to)?;
                 // A clock correction does not count as attended time.
                 self.add_gap(to.since(from));
                 self.fire_due();
@@ -52,16 +52,16 @@ impl Centre {
                 Ok(self.time())
             }
             ClusterCommand::AdvanceTo { to } => {
-                self.require_first()?;
+                self.require_first_in_entry()?;
                 if !self.replay {
                     return Err(Rejection::NotAReplay);
                 }
-                self.move_time(to)?;
+                self.advance_log_time(to)?;
                 self.fire_due();
                 Ok(self.time())
             }
             ClusterCommand::Checkpoint { about, votes } => self.take_checkpoint(about, &votes),
-            ClusterCommand::RaiseVersion { to } => self.raise_version(to),
+            ClusterCommand::RaiseVersion { to } => self.raise_feature_level(to),
             ClusterCommand::TransferLeader { to, stays } => self.transfer_leader(&to, stays),
             ClusterCommand::Recovered {
                 epoch,
@@ -72,7 +72,7 @@ impl Centre {
                 new_authority,
             } => {
                 let home = NodeHome { address, incarnation, joined: self.clocks.now };
-                self.recovered(epoch, node, site, home, new_authority)
+                self.apply_recovery(epoch, node, site, home, new_authority)
             }
             ClusterCommand::ExtendCalendar { calendar, revision, open, covers_until } => {
                 self.extend_calendar(&calendar, revision, open, covers_until)
@@ -91,7 +91,7 @@ impl Centre {
             ClusterCommand::Isolated { epoch, node } => self.begin_island(epoch, node),
             ClusterCommand::EndIsland { site } => self.end_island(principal, &site),
             ClusterCommand::Adopt { island, drawn, part, last, items } => {
-                self.take_back(island, drawn, part, last, &items)
+                self.merge_island_part(island, drawn, part, last, &items)
             }
         }
     }
@@ -100,34 +100,34 @@ impl Centre {
     ///
     /// The outcome must be the same on all replicas, so it does not depend on whether this binary
     /// supports the level. A replica that cannot continue reports that instead.
-    fn raise_version(&mut self, to: u32) -> Outcome {
+    fn raise_feature_level(&mut self, to: u32) -> Outcome {
         let now = self.version;
         let next = now.saturating_add(1);
         if to != next {
             return Err(Rejection::WrongVersion { now, next, to });
         }
-        self.begin_version(to);
+        self.activate_feature_level(to);
         self.events.push(Event::VersionRaised { to });
         match to {
-            3 => self.begin_callbacks(),
-            4 => self.forget_nobodies(),
+            3 => self.migrate_callbacks(),
+            4 => self.invalidate_removed_principals(),
             _ => {}
         }
         Ok(Reply::Done)
     }
 
-    fn begin_version(&mut self, to: u32) {
+    fn activate_feature_level(&mut self, to: u32) {
         self.version = to;
-        self.begin_tally();
+        self.start_interval_stats();
         if to == 3 {
-            self.leave_questions_out();
+            self.exclude_queued_consultations();
         }
         // Changes to agent ordering take effect from here.
         let agents: Vec<_> = self.agents.slots().collect();
         for agent in agents {
             self.touch(agent);
             // Start the agent's state records.
-            self.note_state(agent, &AgentEvent::Ready);
+            self.record_agent_state(agent, &AgentEvent::Ready);
         }
         self.reclassify_returning_sites();
         if to > limits::CLUSTER_VERSION_MAX {
@@ -136,14 +136,14 @@ impl Centre {
     }
 
     /// Starts collecting interval statistics. Contacts closed at exactly this instant are excluded.
-    fn begin_tally(&mut self) {
-        if self.goes_by(3) && self.tally.since == LogTime(0) {
+    fn start_interval_stats(&mut self) {
+        if self.supports_level(3) && self.tally.since == LogTime(0) {
             self.tally = Arc::new(Tally::since(self.clocks.now.plus(Millis(1))));
         }
     }
 
     /// Removes consultations from queue lengths.
-    fn leave_questions_out(&mut self) {
+    fn exclude_queued_consultations(&mut self) {
         let is_counted = |c: &&Contact| c.stage.is_in_line() && c.consult_of().is_some();
         let queues: Vec<_> = self.contacts.iter().filter(is_counted).map(|c| c.queue).collect();
         for queue in queues {
@@ -183,13 +183,13 @@ impl Centre {
             return Err(Rejection::OutOfRange { what, value: 0, min: 1, max });
         }
         self.cluster = Some(cluster);
-        self.begin_version(rules);
+        self.activate_feature_level(rules);
         self.replay = replay;
         if replay {
             // The replayed log may predate this entry's timestamp.
             self.clocks = Clocks::default();
             self.tally = Arc::default();
-            self.begin_tally();
+            self.start_interval_stats();
         }
         let name = Label::new(site.as_str())?;
         let seq = self.next_seq();
@@ -213,11 +213,11 @@ impl Centre {
 
     /// Rejects the command unless it is the first of its entry. Time must advance before anything
     /// else happens, so that no deadline fires in the entry that set it.
-    pub(super) fn require_first(&self) -> Result<(), Rejection> {
+    pub(super) fn require_first_in_entry(&self) -> Result<(), Rejection> {
         if self.entry.commands == 0 { Ok(()) } else { Err(Rejection::NotFirst) }
     }
 
-    fn move_time(&mut self, to: LogTime) -> Result<LogTime, Rejection> {
+    fn advance_log_time(&mut self, to: LogTime) -> Result<LogTime, Rejection> {
         let from = self.clocks.now;
         if to < from {
             return Err(Rejection::TimeGoesBack);
@@ -227,7 +227,7 @@ impl Centre {
             return Err(Rejection::OutOfRange { what: "log time", value: to.0, min: 0, max });
         }
         self.clocks.now = to;
-        self.forget_old();
+        self.prune_expired();
         Ok(from)
     }
 

@@ -18,7 +18,7 @@ use crate::ids::{CalendarId, PrincipalId, Revision, SiteId, SkillId};
 use crate::limits;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
-use crate::roles::{Principal, Role, Roles, UNLIMITED};
+use crate::roles::{Principal, Role, Roles, UNSCOPED_ROLES};
 use crate::scope::Scope;
 use crate::site::Site;
 use crate::table::{Entity, Slot, Table};
@@ -48,7 +48,7 @@ pub(crate) fn check_unused(id: &str, users: impl Iterator<Item = String>) -> Res
 }
 
 /// Rejects an insertion into a full table.
-pub(crate) fn check_room<T: Entity>(
+pub(crate) fn check_table_capacity<T: Entity>(
     table: &Table<T>,
     what: &'static str,
     max: usize,
@@ -99,7 +99,7 @@ impl Centre {
                 self.change_settings(expected, |centre| {
                     let settings = settings.normalise()?;
                     if !settings.has_days_of(&centre.settings, centre.clocks.now) {
-                        centre.outdate_timetable(None);
+                        centre.mark_timetable_outdated(None);
                     }
                     centre.settings = settings;
                     Ok(())
@@ -163,13 +163,13 @@ impl Centre {
 
     /// Emits an object's new revision. Every change must do so, whatever its cause, so that clients
     /// can detect stale data.
-    pub(crate) fn tell_revision(&mut self, kind: ObjectKind, id: &str, revision: Revision) {
+    pub(crate) fn emit_revision(&mut self, kind: ObjectKind, id: &str, revision: Revision) {
         self.events.push(Event::Config { kind, id: id.into(), revision: Some(revision) });
     }
 
     /// Emits an object's new revision and returns it as the reply.
     pub(crate) fn revised(&mut self, kind: ObjectKind, id: &str, revision: Revision) -> Outcome {
-        self.tell_revision(kind, id, revision);
+        self.emit_revision(kind, id, revision);
         Ok(Reply::Revised { revision })
     }
 
@@ -204,13 +204,13 @@ impl Centre {
             }
             None => {
                 check_revision(id.as_str(), expected, None)?;
-                check_room(&self.sites, "sites", limits::SITES_MAX)?;
+                check_table_capacity(&self.sites, "sites", limits::SITES_MAX)?;
                 let seq = self.next_seq();
                 self.sites.insert(Site::new(config, seq))
             }
         };
         let site = self.sites.get_mut(slot);
-        site.options = options.or_later_of(take(&mut site.options), rules);
+        site.options = options.with_newer_fields(take(&mut site.options), rules);
         let revision = site.revision;
         self.revised(ObjectKind::Site, id.as_str(), revision)
     }
@@ -267,13 +267,13 @@ impl Centre {
             }
             None => {
                 check_revision(id.as_str(), expected, None)?;
-                check_room(&self.skills, "skills", limits::SKILLS_MAX)?;
+                check_table_capacity(&self.skills, "skills", limits::SKILLS_MAX)?;
                 let (id, revision, options) = (id.clone(), Revision(1), SkillOptions::default());
                 self.skills.insert(Skill { id, name, revision, options })
             }
         };
         let skill = self.skills.get_mut(slot);
-        skill.options = options.or_later_of(take(&mut skill.options), rules);
+        skill.options = options.with_newer_fields(take(&mut skill.options), rules);
         let revision = skill.revision;
         self.revised(ObjectKind::Skill, id.as_str(), revision)
     }
@@ -290,7 +290,7 @@ impl Centre {
         let queues = queues.map(|q| alloc::format!("queue {}", q.id()));
         let contacts = self.contacts.iter().filter(|c| needs(&c.requirements));
         let contacts = contacts.map(|c| alloc::format!("contact {}", c.id));
-        let users = agents.chain(queues).chain(contacts).chain(self.calls_of_islands());
+        let users = agents.chain(queues).chain(contacts).chain(self.describe_island_calls());
         check_unused(id.as_str(), users)?;
         self.skills.remove(slot);
         self.deleted(ObjectKind::Skill, id.as_str())
@@ -313,13 +313,13 @@ impl Centre {
     ) -> Result<Slot<CalendarEntry>, Rejection> {
         let config = config.normalise()?;
         let id = config.id.clone();
-        let alarm = self.alarm_of(&config);
+        let alarm = self.calendar_alarm_time(&config);
         let slot = match self.calendars.find(id.as_str()) {
             Some(slot) => {
                 let old = self.calendars.get(slot);
                 check_revision(id.as_str(), expected, Some(old.revision))?;
                 if !config.agrees_with(&old.config, self.clocks.now) {
-                    self.outdate_timetable(Some(id.clone()));
+                    self.mark_timetable_outdated(Some(id.clone()));
                 }
                 let entry = self.calendars.get_mut(slot);
                 entry.config = config;
@@ -329,7 +329,7 @@ impl Centre {
             }
             None => {
                 check_revision(id.as_str(), expected, None)?;
-                check_room(&self.calendars, "calendars", limits::CALENDARS_MAX)?;
+                check_table_capacity(&self.calendars, "calendars", limits::CALENDARS_MAX)?;
                 let (seq, revision) = (self.next_seq(), Revision(1));
                 let options = CalendarOptions::default();
                 self.calendars.insert(CalendarEntry { config, seq, revision, alarm, options })
@@ -341,7 +341,7 @@ impl Centre {
 
     /// Returns when to raise the alarm that a calendar is running out. The alarm is raised
     /// immediately if that time has passed.
-    pub(crate) fn alarm_of(&self, config: &Calendar) -> Option<LogTime> {
+    pub(crate) fn calendar_alarm_time(&self, config: &Calendar) -> Option<LogTime> {
         let before = self.settings.calendar_alarm_before;
         let at = config.covers_until.0.saturating_sub(before.0);
         Some(LogTime(at.max(self.clocks.now.0 + 1)))
@@ -405,7 +405,7 @@ impl Centre {
         match self.principals.find(id.as_str()) {
             Some(slot) => {
                 check_revision(id.as_str(), expected, Some(self.principals.get(slot).revision))?;
-                self.check_an_admin_is_left(id, roles)?;
+                self.check_admin_remains(id, roles)?;
                 let principal = self.principals.get_mut(slot);
                 principal.roles = roles;
                 principal.site = site;
@@ -414,7 +414,7 @@ impl Centre {
             }
             None => {
                 check_revision(id.as_str(), expected, None)?;
-                check_room(&self.principals, "principals", limits::PRINCIPALS_MAX)?;
+                check_table_capacity(&self.principals, "principals", limits::PRINCIPALS_MAX)?;
                 let (id, revision, scope) = (id.clone(), Revision(1), None);
                 let options = PrincipalOptions::default();
                 Ok(self.principals.insert(Principal { id, roles, site, revision, scope, options }))
@@ -444,16 +444,16 @@ impl Centre {
         scope: Scope,
     ) -> Result<Option<Box<Scope>>, Rejection> {
         let scope = scope.normalise()?;
-        if !scope.is_everything() && roles.any_of(UNLIMITED) {
+        if !scope.is_everything() && roles.any_of(UNSCOPED_ROLES) {
             return Err(Rejection::InvalidConfig { what: "admins and gateways have no limits" });
         }
-        self.check_names(&scope)?;
+        self.check_scope_references(&scope)?;
         Ok(Some(scope).filter(|scope| !scope.is_everything()).map(Box::new))
     }
 
     /// Rejects a scope with unknown queues or sites. Teams are created implicitly, so they are not
     /// checked.
-    fn check_names(&self, scope: &Scope) -> Result<(), Rejection> {
+    fn check_scope_references(&self, scope: &Scope) -> Result<(), Rejection> {
         for queue in &scope.queues {
             self.find_queue(queue)?;
         }
@@ -468,20 +468,20 @@ impl Centre {
             return Err(unknown("principal", id.as_str()));
         };
         check_revision(id.as_str(), expected, Some(self.principals.get(slot).revision))?;
-        self.check_an_admin_is_left(id, Roles::NONE)?;
+        self.check_admin_remains(id, Roles::NONE)?;
         // No other principal could report that these customers have left.
         let contacts = self.contacts.iter().filter(|c| c.ingress == *id);
         check_unused(id.as_str(), contacts.map(|c| alloc::format!("contact {}", c.id)))?;
         self.principals.remove(slot);
-        if self.is_gone(id) {
+        if self.is_ingress_detached(id) {
             self.ingresses.remove(id);
         }
-        self.forget_if_nobody(id);
+        self.invalidate_if_roleless(id);
         self.deleted(ObjectKind::Principal, id.as_str())
     }
 
     /// Rejects a change that would leave no admin to grant roles.
-    fn check_an_admin_is_left(&self, but: &PrincipalId, roles: Roles) -> Result<(), Rejection> {
+    fn check_admin_remains(&self, but: &PrincipalId, roles: Roles) -> Result<(), Rejection> {
         let admin = Roles::of(&[Role::Admin]);
         if self.has_another_admin(but) || roles.any_of(admin) {
             return Ok(());
@@ -512,7 +512,7 @@ impl Centre {
         let provider = provider.map(Provider::normalise).transpose()?;
         let groups = provider.iter().flat_map(|provider| &provider.roles);
         for scope in groups.filter_map(|of| of.scope.as_ref()) {
-            self.check_names(scope)?;
+            self.check_scope_references(scope)?;
         }
         Ok(provider)
     }

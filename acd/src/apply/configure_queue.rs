@@ -5,7 +5,7 @@
 use alloc::vec::Vec;
 
 use super::admission::Admission;
-use super::configure::{check_revision, check_room, check_unused};
+use super::configure::{check_revision, check_table_capacity, check_unused};
 use super::{Outcome, unknown};
 use crate::centre::Centre;
 use crate::config::{Assignment, Overflow, QueueConfig, SitePolicy};
@@ -41,7 +41,7 @@ impl Centre {
             Some(slot) => {
                 let queue = self.queues.get(slot);
                 check_revision(id, expected, Some(queue.revision))?;
-                if self.goes_by(4) && *queue.config == config {
+                if self.supports_level(4) && *queue.config == config {
                     // Unchanged, so waiting contacts need not be requeued.
                     self.queues.get_mut(slot).revision.0 += 1;
                 } else {
@@ -51,7 +51,7 @@ impl Centre {
             }
             None => {
                 check_revision(id, expected, None)?;
-                check_room(&self.queues, "queues", limits::QUEUES_MAX)?;
+                check_table_capacity(&self.queues, "queues", limits::QUEUES_MAX)?;
                 let seq = self.next_seq();
                 Ok(self.queues.insert(Queue::new(config, seq)))
             }
@@ -93,7 +93,7 @@ impl Centre {
                 self.find_queue(queue)?;
             }
         }
-        if self.overflows_in_a_circle(config) {
+        if self.has_overflow_cycle(config) {
             return Err(Rejection::InvalidConfig { what: "queues overflow in a circle" });
         }
         if let SitePolicy::Shares(shares) = &config.site_policy {
@@ -111,7 +111,7 @@ impl Centre {
 
     /// Returns whether the queue's overflow chain forms a cycle. Cycles are rejected because a
     /// contact would loop forever and be counted again in each queue.
-    fn overflows_in_a_circle(&self, config: &QueueConfig) -> bool {
+    fn has_overflow_cycle(&self, config: &QueueConfig) -> bool {
         let mut next = &config.overflow;
         // Terminates because no other cycle can exist.
         while let Overflow::Queue(queue) = next {
@@ -153,12 +153,12 @@ impl Centre {
             }
         }
         self.queues.get_mut(slot).set_config(config);
-        self.matcher.forget_empty();
+        self.matcher.drop_empty_classes();
         for contact in waiting {
             self.wait(contact);
         }
         for contact in contacts {
-            self.review_held(contact);
+            self.review_held_callback(contact);
         }
     }
 
@@ -170,10 +170,10 @@ impl Centre {
     ) -> Outcome {
         let slot = self.find_queue(id)?;
         check_revision(id.as_str(), expected, Some(self.queues.get(slot).revision))?;
-        check_unused(id.as_str(), self.calls_of_islands())?;
+        check_unused(id.as_str(), self.describe_island_calls())?;
         match successor {
             None => self.check_queue_unused(slot, id)?,
-            Some(successor) => self.hand_over(slot, id, successor)?,
+            Some(successor) => self.redirect_to_successor(slot, id, successor)?,
         }
         self.queues.remove(slot);
         self.deleted(ObjectKind::Queue, id.as_str())
@@ -195,7 +195,7 @@ impl Centre {
     }
 
     /// Redirects the contacts, agents and queues that refer to a queue to its successor.
-    fn hand_over(
+    fn redirect_to_successor(
         &mut self,
         slot: Slot<Queue>,
         id: &QueueId,
@@ -207,21 +207,21 @@ impl Centre {
         }
         let contacts = self.contacts_of(slot);
         let taken = self.queues.get(to).config.channels;
-        if contacts.iter().any(|c| !self.contacts.get(*c).is_taken_by(taken)) {
+        if contacts.iter().any(|c| !self.contacts.get(*c).matches_channels(taken)) {
             return Err(Rejection::ChannelNotTaken { queue: successor.as_str().into() });
         }
         let mut admissions = Vec::with_capacity(contacts.len());
         for contact in &contacts {
             let admission = self.admit_successor(slot, to, self.contacts.get(*contact));
-            if let Admission::Nowhere(_) = admission {
+            if let Admission::NotAdmitted(_) = admission {
                 return Err(self.is_closed(to));
             }
             admissions.push(admission);
         }
         for (contact, admission) in contacts.into_iter().zip(admissions) {
             match self.contacts.get(contact).stage {
-                _ if !matches!(admission, Admission::Here) => {
-                    self.bring(contact, to, OverflowCause::Deleted, admission);
+                _ if !matches!(admission, Admission::Admitted) => {
+                    self.move_unanswered(contact, to, OverflowCause::Deleted, admission);
                 }
                 Stage::Queued => {
                     self.stop_waiting(contact);
@@ -237,7 +237,7 @@ impl Centre {
                 }
                 _ => {
                     self.enter_queue(contact, to, OverflowCause::Deleted);
-                    self.review_held(contact);
+                    self.review_held_callback(contact);
                 }
             }
         }
@@ -251,7 +251,7 @@ impl Centre {
         queues.sort_by_key(|q| self.queues.get(*q).seq);
         for queue in queues {
             let mut config = redirect((*self.queues.get(queue).config).clone(), id, successor);
-            if self.overflows_in_a_circle(&config) {
+            if self.has_overflow_cycle(&config) {
                 config.overflow = Overflow::Reject;
             }
             self.replace_queue_config(queue, config);
@@ -259,7 +259,7 @@ impl Centre {
                 (self.queues.get(queue).id().clone(), self.queues.get(queue).revision);
             self.revised(ObjectKind::Queue, id.as_str(), revision)?;
         }
-        self.limit_choices_to(successor, id);
+        self.reassign_dispositions(successor, id);
         Ok(())
     }
 
@@ -268,7 +268,7 @@ impl Centre {
     fn admit_successor(&self, from: Slot<Queue>, to: Slot<Queue>, contact: &Contact) -> Admission {
         let is_outgoing = contact.is_outgoing();
         if contact.stage.is_live() || is_outgoing || contact.consult_of().is_some() {
-            return Admission::Here;
+            return Admission::Admitted;
         }
         self.admit_from(from, to, contact.waits_as())
     }
@@ -298,7 +298,7 @@ impl Centre {
         queue.revision.0 += 1;
         let revision = queue.revision;
         self.events.push(Event::QueueClosed { queue: id.clone(), until });
-        self.tell_revision(ObjectKind::Queue, id.as_str(), revision);
+        self.emit_revision(ObjectKind::Queue, id.as_str(), revision);
         if flush {
             // Callbacks have no caller on the line; they are placed when the queue reopens.
             for contact in self.contacts_of(slot) {
@@ -336,7 +336,7 @@ impl Centre {
             queue.revision.0 += 1;
             let (id, revision) = (queue.id().clone(), queue.revision);
             self.events.push(Event::QueueReopened { queue: id.clone() });
-            self.tell_revision(ObjectKind::Queue, id.as_str(), revision);
+            self.emit_revision(ObjectKind::Queue, id.as_str(), revision);
             self.review_callbacks(slot);
         }
     }

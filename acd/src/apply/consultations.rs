@@ -39,7 +39,7 @@ impl Centre {
             TransferTarget::Number(number) => return Err(unknown("colleague", number.as_str())),
         };
         let config = &self.queues.get(queue).config;
-        if !contact.is_taken_by(config.channels) {
+        if !contact.matches_channels(config.channels) {
             return Err(Rejection::ChannelNotTaken { queue: config.id.as_str().into() });
         }
         Ok((queue, agent))
@@ -53,7 +53,7 @@ impl Centre {
         to: TransferTarget,
     ) -> Outcome {
         let asked = consult_fingerprint(&self.contacts.get(slot).id, &to);
-        if let Some(repeat) = self.repeated_enqueue(&consult, asked)? {
+        if let Some(repeat) = self.enqueue_retry_reply(&consult, asked)? {
             return Ok(repeat);
         }
         let contact = self.contacts.get(slot);
@@ -66,13 +66,16 @@ impl Centre {
             return Err(Rejection::LimitReached { what: "consultations of a contact", max });
         }
         if let TransferTarget::Number(number) = &to {
-            return self.ask_outside(slot, with, consult, number, asked);
+            return self.consult_external(slot, with, consult, number, asked);
         }
         let (queue, agent) = self.target(slot, to)?;
-        if self.goes_by(3) && agent.is_none() && self.obstacle(queue) == Some(TurnedAway::Closed) {
+        if self.supports_level(3)
+            && agent.is_none()
+            && self.rejection_cause(queue) == Some(TurnedAway::Closed)
+        {
             return Err(self.is_closed(queue));
         }
-        self.check_room_for_contact()?;
+        self.check_contact_limit()?;
         if self.queues.get(queue).length >= limits::QUEUE_LENGTH_MAX {
             let max = u64::from(limits::QUEUE_LENGTH_MAX);
             return Err(Rejection::LimitReached { what: "contacts in a queue", max });
@@ -93,11 +96,11 @@ impl Centre {
         };
         debug_assert_eq!(Some(with), contact.stage.engagement());
         self.contacts.get_mut(slot).details_mut().consults.push(consult.clone());
-        self.tell_contact(slot, ContactEvent::ConsultStarted { consult });
+        self.emit_contact_event(slot, ContactEvent::ConsultStarted { consult });
         let (second, reply) = self.create_contact(new);
         if let Some(agent) = agent {
             let wait = self.queues.get(queue).config.preferred_wait;
-            self.prefer(second, agent, self.clocks.now.plus(wait));
+            self.set_preferred_agent(second, agent, self.clocks.now.plus(wait));
         }
         self.wait_or_strand(second);
         Ok(reply)
@@ -117,14 +120,14 @@ impl Centre {
         if self.contacts.get(second).stage.is_live() {
             return self.end_conversation(second);
         }
-        self.end_question(second);
+        self.cancel_consultation(second);
         Ok(Reply::Done)
     }
 
     // -- Conferences ------------------------------------------------------------------------------
 
     /// Starts a conference between the customer and the consulted colleague.
-    pub(crate) fn confer(&mut self, slot: Slot<Contact>, consult: ContactId) -> Outcome {
+    pub(crate) fn start_conference(&mut self, slot: Slot<Contact>, consult: ContactId) -> Outcome {
         let contact = self.contacts.get(slot);
         if !is_talking(contact) {
             return Err(self.wrong_state(slot));
@@ -141,7 +144,7 @@ impl Centre {
         self.retrieve(second)?;
         if !self.contacts.get(second).is_in_conference() {
             self.contacts.get_mut(second).details_mut().in_conference = true;
-            self.tell_contact(slot, ContactEvent::ConferenceStarted { consult });
+            self.emit_contact_event(slot, ContactEvent::ConferenceStarted { consult });
         }
         Ok(Reply::Done)
     }
@@ -155,7 +158,7 @@ impl Centre {
 
     /// Returns the consultation whose colleague takes over the customer when the agent leaves the
     /// conference.
-    pub(crate) fn left_with(&self, slot: Slot<Contact>) -> Option<Slot<Contact>> {
+    pub(crate) fn takeover_consultation(&self, slot: Slot<Contact>) -> Option<Slot<Contact>> {
         self.in_conference(slot).find(|second| {
             let second = self.contacts.get(*second);
             let with = second.stage.engagement().filter(|_| !second.asks_outside());

@@ -2,8 +2,8 @@
 //! end.
 
 use super::enqueue::consult_fingerprint;
-use super::offers::Unanswered;
-use super::promises::promise_fingerprint;
+use super::offers::MissedOffer;
+use super::promises::callback_fingerprint;
 use super::{Outcome, unknown};
 use crate::agent::Agent;
 use crate::centre::Centre;
@@ -30,19 +30,19 @@ impl Centre {
         session: Option<SessionEpoch>,
         command: WorkCommand,
     ) -> Outcome {
-        if let Some(outcome) = self.wrap_up_command(principal, session, &command) {
+        if let Some(outcome) = self.apply_wrap_up_command(principal, session, &command) {
             return outcome;
         }
         let (contact, token) = command.subject();
         let Some(slot) = self.find_contact(contact) else {
-            return self.repeat_after_close(principal, &command);
+            return self.on_command_after_close(principal, &command);
         };
         let found = self.contacts.get(slot);
         let fits = |with: &Engagement| with.token == token || mutated!(self, FenceNotChecked);
         let Some(with) = found.stage.engagement().filter(fits) else {
-            return self.repeat_after_offer(principal, session, slot, &command);
+            return self.on_stale_offer_command(principal, session, slot, &command);
         };
-        self.check_desk(principal, session, with.agent)?;
+        self.check_agent_session(principal, session, with.agent)?;
         self.backdate(slot, None);
         let is_by_agent =
             session.is_some() || principal.as_str() == self.agents.get(with.agent).id().as_str();
@@ -50,7 +50,7 @@ impl Centre {
             return self.change_conversation(slot, with, command);
         }
         // Collected first because the command may close the contact.
-        let agents = self.agents_at_phone_of(slot, with.agent);
+        let agents = self.agents_blocked_by_call(slot, with.agent);
         let reply = self.change_conversation(slot, with, command)?;
         agents.into_iter().for_each(|agent| self.begin_other_call(agent));
         Ok(reply)
@@ -64,20 +64,20 @@ impl Centre {
         command: WorkCommand,
     ) -> Outcome {
         if let WorkCommand::End { .. } | WorkCommand::Complete { .. } = command {
-            let colleague = self.left_with(slot);
-            if colleague.is_some() || self.may_go_on_there(slot) {
-                return self.leave_to(slot, with, colleague, &command);
+            let colleague = self.takeover_consultation(slot);
+            if colleague.is_some() || self.may_continue_on_island(slot) {
+                return self.leave_conference(slot, with, colleague, &command);
             }
-            self.leave_to_outsider(slot, with);
+            self.transfer_to_external_party(slot, with);
         }
-        self.carry_out_work(slot, with, command)
+        self.dispatch_work_command(slot, with, command)
     }
 
     /// Dispatches a command from the contact's agent.
     ///
     /// Kept separate from the checks because a function that destructures a command has to update
     /// drop flags before every call.
-    fn carry_out_work(
+    fn dispatch_work_command(
         &mut self,
         slot: Slot<Contact>,
         with: Engagement,
@@ -88,12 +88,12 @@ impl Centre {
             WorkCommand::Decline { .. } => self.decline(slot, with),
             WorkCommand::Hold { .. } => self.hold(slot),
             WorkCommand::Retrieve { .. } => self.retrieve(slot),
-            WorkCommand::End { .. } if self.is_calling(slot) => {
-                self.end_call(slot, with, None);
+            WorkCommand::End { .. } if self.is_dialling_out(slot) => {
+                self.close_failed_outbound(slot, with, None);
                 Ok(Reply::Done)
             }
             WorkCommand::End { .. } => {
-                self.note_end(slot);
+                self.record_ended_by_agent(slot);
                 self.end_conversation(slot)
             }
             WorkCommand::Complete { disposition, resolved, .. } => {
@@ -106,9 +106,9 @@ impl Centre {
             }
             WorkCommand::Transfer { to, .. } => self.transfer(slot, with, to),
             WorkCommand::Consult { consult, to, .. } => self.consult(slot, with, consult, to),
-            WorkCommand::Conference { consult, .. } => self.confer(slot, consult),
+            WorkCommand::Conference { consult, .. } => self.start_conference(slot, consult),
             WorkCommand::Mute { muted, .. } => self.mute(slot, muted),
-            WorkCommand::Record { on, .. } => self.ask_to_record(slot, on),
+            WorkCommand::Record { on, .. } => self.request_recording(slot, on),
             WorkCommand::SetNotes { contact, token, notes } => {
                 self.require_live(slot)?;
                 self.set_notes(&contact, token, notes)?;
@@ -123,7 +123,7 @@ impl Centre {
     }
 
     /// Rejects a principal that may not act for the agent, and commands from a stale session.
-    pub(crate) fn check_desk(
+    pub(crate) fn check_agent_session(
         &self,
         principal: &PrincipalId,
         session: Option<SessionEpoch>,
@@ -147,7 +147,11 @@ impl Centre {
     /// Failed offers are not remembered, so a repeated `Decline` (or `BridgeFailed`, see
     /// [`Self::closed_or_unknown`]) is rejected as `stale-token` with state "closed", which is all
     /// the sender needs.
-    fn repeat_after_close(&mut self, principal: &PrincipalId, command: &WorkCommand) -> Outcome {
+    fn on_command_after_close(
+        &mut self,
+        principal: &PrincipalId,
+        command: &WorkCommand,
+    ) -> Outcome {
         let (contact, token) = command.subject();
         let Some(closed) = self.closed.find(contact) else {
             return Err(unknown("contact", contact.as_str()));
@@ -164,9 +168,9 @@ impl Centre {
             WorkCommand::Complete { .. }
             | WorkCommand::SetDisposition { .. }
             | WorkCommand::SetNotes { .. }
-                if self.goes_by(3) =>
+                if self.supports_level(3) =>
             {
-                self.note_after_close(command)?;
+                self.record_input_after_close(command)?;
                 Ok(Reply::Done)
             }
             WorkCommand::End { .. } | WorkCommand::Complete { .. } => Ok(Reply::Done),
@@ -175,20 +179,23 @@ impl Centre {
             {
                 Ok(Reply::Done)
             }
-            _ => self.repeated_second(command)?.ok_or(stale),
+            _ => self.second_contact_retry_reply(command)?.ok_or(stale),
         }
     }
 
     /// Returns the original reply if `command` repeats one that created a second contact.
-    fn repeated_second(&self, command: &WorkCommand) -> Result<Option<Reply>, Rejection> {
+    fn second_contact_retry_reply(
+        &self,
+        command: &WorkCommand,
+    ) -> Result<Option<Reply>, Rejection> {
         let (contact, _) = command.subject();
         match command {
             WorkCommand::Consult { consult, to, .. } => {
-                self.repeated_enqueue(consult, consult_fingerprint(contact, to))
+                self.enqueue_retry_reply(consult, consult_fingerprint(contact, to))
             }
             WorkCommand::CallBackAt { callback, at, number, .. } => {
-                let asked = promise_fingerprint(contact, *at, number.as_ref());
-                self.repeated_enqueue(callback, asked)
+                let asked = callback_fingerprint(contact, *at, number.as_ref());
+                self.enqueue_retry_reply(callback, asked)
             }
             _ => Ok(None),
         }
@@ -199,7 +206,7 @@ impl Centre {
     /// A retry of the command that ended the offer gets the original reply; anything else is
     /// rejected with the current state. This includes a repeated accept after a failed bridge,
     /// since "accepted" would leave the agent waiting for a caller who is back in the queue.
-    fn repeat_after_offer(
+    fn on_stale_offer_command(
         &mut self,
         principal: &PrincipalId,
         session: Option<SessionEpoch>,
@@ -214,7 +221,7 @@ impl Centre {
                 (WorkCommand::Decline { .. }, OfferEnd::Declined)
                 | (WorkCommand::Transfer { .. }, OfferEnd::Transferred) => return Ok(Reply::Done),
                 // The agent has left a conference.
-                (WorkCommand::End { .. }, OfferEnd::Transferred) if self.goes_by(3) => {
+                (WorkCommand::End { .. }, OfferEnd::Transferred) if self.supports_level(3) => {
                     return Ok(Reply::Done);
                 }
                 (
@@ -222,12 +229,12 @@ impl Centre {
                     | WorkCommand::SetDisposition { .. }
                     | WorkCommand::SetNotes { .. },
                     OfferEnd::Transferred,
-                ) if self.goes_by(3) => {
+                ) if self.supports_level(3) => {
                     let agent = past.agent.clone();
-                    return self.note_late(principal, session, &agent, command);
+                    return self.record_late_input(principal, session, &agent, command);
                 }
                 _ => {
-                    if let Some(repeat) = self.repeated_second(command)? {
+                    if let Some(repeat) = self.second_contact_retry_reply(command)? {
                         return Ok(repeat);
                     }
                 }
@@ -267,16 +274,17 @@ impl Centre {
                     true => limits::CALLING_FOR,
                     false => self.queues.get(contact.queue).config.connect_timeout,
                 };
-                let (deadline, hung_up) = (self.attended_in(timeout), contact.callback().hung_up);
+                let (deadline, hung_up) =
+                    (self.attended_time_after(timeout), contact.callback().hung_up);
                 let contact = self.contacts.get_mut(slot);
                 contact.stage = Stage::Accepted { with, deadline };
                 if hung_up {
                     contact.callback_mut().hung_up = false;
                 }
-                self.may_be_called(slot, deadline);
+                self.reserve_callback(slot, deadline);
                 self.ring(slot, with, false);
                 let agent = self.agents.get(with.agent).id().clone();
-                self.tell_contact(slot, ContactEvent::Accepted { token: with.token, agent });
+                self.emit_contact_event(slot, ContactEvent::Accepted { token: with.token, agent });
             } else {
                 self.connect(slot, with);
             }
@@ -289,9 +297,9 @@ impl Centre {
             return Err(self.wrong_state(slot));
         }
         // The phone rejected the call because it was busy.
-        let was_busy = self.goes_by(4)
+        let was_busy = self.supports_level(4)
             && self.agents.get(with.agent).has_phone_alone()
-            && self.is_kept_by_call(with.agent);
+            && self.has_other_call_reason(with.agent);
         let end = if was_busy { OfferEnd::BridgeFailed } else { OfferEnd::Declined };
         self.end_offer(slot, with, end);
         self.return_to_queue(slot);
@@ -305,8 +313,9 @@ impl Centre {
         let config = &self.queues.get(queue).config;
         let (now, answered) = (self.clocks.now, self.event_time(slot));
         let waited = answered.since(contact.entered_queue);
-        let (deadline, target) = (self.attended_in(config.handle_max), config.target.within);
-        let was_called = self.goes_by(3) && contact.channel == Channel::Callback;
+        let (deadline, target) =
+            (self.attended_time_after(config.handle_max), config.target.within);
+        let was_called = self.supports_level(3) && contact.channel == Channel::Callback;
         let contact = self.contacts.get_mut(slot);
         if was_called {
             let callback = contact.callback_mut();
@@ -326,11 +335,11 @@ impl Centre {
             self.sites.get_mut(with.site).metrics.count(now, settings, answer);
             self.agents.get_mut(with.agent).metrics.count(now, settings, |c| c.answer());
             self.count_in_drill(answer);
-        } else if self.contacts.get(slot).calls_customer() {
+        } else if self.contacts.get(slot).is_outbound_to_customer() {
             self.count_outgoing(queue, with.agent, OutgoingCounters::reach);
         }
         let agent = self.agents.get(with.agent).id().clone();
-        self.tell_contact(slot, ContactEvent::Connected { token: with.token, agent, waited });
+        self.emit_contact_event(slot, ContactEvent::Connected { token: with.token, agent, waited });
     }
 
     /// Handles the ingress's report that customer and agent are bridged.
@@ -372,38 +381,39 @@ impl Centre {
         if self.requeue_lost_remote_call(slot, token) {
             return Ok(Reply::Done);
         }
-        if self.is_known_better(slot, principal, token) {
+        if self.is_secondary_report(slot, principal, token) {
             return Err(self.wrong_state(slot));
         }
         let found = self.contacts.get(slot);
         if let Stage::Accepted { with, .. } = found.stage
             && with.token == token
         {
-            self.is_called_no_more(slot);
-            self.blame(slot, with, why);
+            self.clear_callback_reservation(slot);
+            self.on_bridge_failure(slot, with, why);
             return Ok(Reply::Done);
         }
         if let Stage::Offered { with, .. } = found.stage
             && with.token == token
             && self.agents.get(with.agent).has_phone_alone()
         {
-            self.is_called_no_more(slot);
-            if why == Some(BridgeFailure::NoLine) && self.may_lack_line(slot, with.agent) {
-                self.lacks_line(slot, with);
+            self.clear_callback_reservation(slot);
+            if why == Some(BridgeFailure::NoLine) && self.is_customer_leg_failure(slot, with.agent)
+            {
+                self.on_trunk_busy(slot, with);
                 return Ok(Reply::Done);
             }
             // The customer has not been dialled, so the failure cannot be on their side.
             let rang = why == Some(BridgeFailure::AgentNoAnswer);
             let end = if rang { OfferEnd::Rona } else { OfferEnd::BridgeFailed };
-            self.give_back(slot, with, end, why);
+            self.requeue_offer(slot, with, end, why);
             return Ok(Reply::Done);
         }
-        let rang = self.goes_by(3) && why == Some(BridgeFailure::AgentNoAnswer);
+        let rang = self.supports_level(3) && why == Some(BridgeFailure::AgentNoAnswer);
         let repeat = |o: &crate::contact::PastOffer| {
             o.token == token && (o.end == OfferEnd::BridgeFailed || rang && o.end == OfferEnd::Rona)
         };
         if found.past_offers.iter().any(repeat)
-            || self.goes_by(3) && self.report_late(slot, token, why)
+            || self.supports_level(3) && self.on_late_failure_report(slot, token, why)
         {
             Ok(Reply::Done)
         } else {
@@ -412,22 +422,31 @@ impl Centre {
     }
 
     /// Handles a failed bridge according to its cause.
-    fn blame(&mut self, slot: Slot<Contact>, with: Engagement, why: Option<BridgeFailure>) {
+    fn on_bridge_failure(
+        &mut self,
+        slot: Slot<Contact>,
+        with: Engagement,
+        why: Option<BridgeFailure>,
+    ) {
         use BridgeFailure as F;
         if self.contacts.get(slot).is_outgoing() {
-            return self.end_call(slot, with, why);
+            return self.close_failed_outbound(slot, with, why);
         }
-        let is_called = self.is_called_back(slot);
+        let is_called = self.is_pending_callback(slot);
         match why {
             // An unknown cause may be the customer, so avoid ringing agents repeatedly.
-            why if is_called && why.is_none_or(F::is_of_customer) => self.call_in_vain(slot, with),
-            Some(F::NoLine) if self.may_lack_line(slot, with.agent) => self.lacks_line(slot, with),
-            _ => self.give_back(slot, with, OfferEnd::BridgeFailed, why),
+            why if is_called && why.is_none_or(F::is_of_customer) => {
+                self.on_callback_unreached(slot, with)
+            }
+            Some(F::NoLine) if self.is_customer_leg_failure(slot, with.agent) => {
+                self.on_trunk_busy(slot, with)
+            }
+            _ => self.requeue_offer(slot, with, OfferEnd::BridgeFailed, why),
         }
     }
 
     /// Ends an offer and requeues the contact at its original position.
-    fn give_back(
+    fn requeue_offer(
         &mut self,
         slot: Slot<Contact>,
         with: Engagement,
@@ -435,9 +454,9 @@ impl Centre {
         why: Option<BridgeFailure>,
     ) {
         let (unanswered, site) = (self.unanswered(slot), self.contacts.get(slot).site);
-        let why = self.of_phone(with.agent, with.site, why);
+        let why = self.classify_phone_failure(with.agent, with.site, why);
         self.end_offer(slot, with, end);
-        self.blame_agent(with.agent, unanswered, why);
+        self.suspend_agent_offers(with.agent, unanswered, why);
         self.return_to_queue(slot);
         if why == Some(BridgeFailure::AgentSiteUnreachable) {
             // Re-evaluates all waiting contacts, including this one.
@@ -447,7 +466,7 @@ impl Centre {
 
     /// Downgrades a site-unreachable failure to phone-off if the phone is not at the agent's site,
     /// since the failure then says nothing about that site.
-    pub(crate) fn of_phone(
+    pub(crate) fn classify_phone_failure(
         &self,
         agent: Slot<Agent>,
         works_at: Slot<Site>,
@@ -465,16 +484,16 @@ impl Centre {
     }
 
     /// Stops offers to an agent whose phone was not answered or is off.
-    pub(crate) fn blame_agent(
+    pub(crate) fn suspend_agent_offers(
         &mut self,
         agent: Slot<Agent>,
-        unanswered: Unanswered,
+        unanswered: MissedOffer,
         why: Option<BridgeFailure>,
     ) {
         match why {
-            Some(BridgeFailure::AgentNoAnswer) => self.punish_ringing(agent, unanswered),
+            Some(BridgeFailure::AgentNoAnswer) => self.apply_rona(agent, unanswered),
             Some(BridgeFailure::AgentPhoneOff) => {
-                self.ask_not_ready(agent, NotReadyReason::PhoneOff);
+                self.request_not_ready(agent, NotReadyReason::PhoneOff);
             }
             _ => {}
         }
@@ -489,7 +508,7 @@ impl Centre {
                 self.part(slot);
                 let since = self.event_time(slot);
                 self.contacts.get_mut(slot).stage = Stage::Held { with, since, deadline };
-                self.tell_contact(slot, ContactEvent::Held);
+                self.emit_contact_event(slot, ContactEvent::Held);
                 Ok(Reply::Done)
             }
             Stage::Held { .. } => Ok(Reply::Done),
@@ -504,7 +523,7 @@ impl Centre {
                 let contact = self.contacts.get_mut(slot);
                 contact.hold_here.0 = contact.hold_here.0.saturating_add(held.0);
                 contact.stage = Stage::Connected { with, deadline };
-                self.tell_contact(slot, ContactEvent::Retrieved);
+                self.emit_contact_event(slot, ContactEvent::Retrieved);
                 Ok(Reply::Done)
             }
             Stage::Connected { .. } => Ok(Reply::Done),
@@ -519,7 +538,7 @@ impl Centre {
             Stage::Connected { .. } if contact.is_muted() == muted => Ok(Reply::Done),
             Stage::Connected { .. } => {
                 self.contacts.get_mut(slot).details_mut().muted = muted;
-                self.tell_contact(slot, ContactEvent::Muted { muted });
+                self.emit_contact_event(slot, ContactEvent::Muted { muted });
                 Ok(Reply::Done)
             }
             _ => Err(self.wrong_state(slot)),
@@ -528,10 +547,10 @@ impl Centre {
 
     /// Asks the ingress to start or pause recording. The ingress owns the recording state, so
     /// nothing changes here.
-    fn ask_to_record(&mut self, slot: Slot<Contact>, on: bool) -> Outcome {
+    fn request_recording(&mut self, slot: Slot<Contact>, on: bool) -> Outcome {
         match self.contacts.get(slot).stage {
             Stage::Connected { .. } | Stage::Held { .. } => {
-                self.tell_contact(slot, ContactEvent::RecordingAsked { on });
+                self.emit_contact_event(slot, ContactEvent::RecordingAsked { on });
                 Ok(Reply::Done)
             }
             _ => Err(self.wrong_state(slot)),
@@ -539,7 +558,7 @@ impl Centre {
     }
 
     /// Returns whether the contact is an outbound call that has not been answered yet.
-    fn is_calling(&self, slot: Slot<Contact>) -> bool {
+    fn is_dialling_out(&self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get(slot);
         contact.is_outgoing() && matches!(contact.stage, Stage::Accepted { .. })
     }
@@ -556,30 +575,30 @@ impl Centre {
         };
         let wrap_up = self.wrap_up_time(with.agent, contact.queue);
         let agent_is_there = self.agents.get(with.agent).live_session().is_some();
-        let is_question = self.goes_by(3) && contact.consult_of().is_some();
+        let is_question = self.supports_level(3) && contact.consult_of().is_some();
         self.end_conference(slot);
-        self.end_questions_outside(slot);
+        self.end_external_consultations(slot);
         self.finish_talk(slot);
         if wrap_up == Millis::ZERO || !agent_is_there || is_question {
             self.close(slot, Ending::Handled);
             return Ok(Reply::Done);
         }
-        let (since, deadline) = (self.event_time(slot), self.attended_in(wrap_up));
+        let (since, deadline) = (self.event_time(slot), self.attended_time_after(wrap_up));
         let contact = self.contacts.get_mut(slot);
         contact.orphaned = false;
         contact.stage = Stage::WrapUp { with, since, deadline };
         let agent = self.agents.get(with.agent).id().clone();
-        self.tell_contact(slot, ContactEvent::WrapUpStarted { agent });
-        self.leaves_phone(with.agent);
-        self.leaves_line(slot);
+        self.emit_contact_event(slot, ContactEvent::WrapUpStarted { agent });
+        self.release_shared_phone(with.agent);
+        self.on_customer_disconnected(slot);
         Ok(Reply::Done)
     }
 
     /// Records that the agent ended the conversation, if one is in progress.
-    fn note_end(&mut self, slot: Slot<Contact>) {
+    fn record_ended_by_agent(&mut self, slot: Slot<Contact>) {
         if let Stage::Connected { .. } | Stage::Held { .. } = self.contacts.get(slot).stage {
-            self.note_way(slot, None, Happened::Plain(Plain::Ended));
-            self.call_back_later(slot, limits::SURVEY_FOR);
+            self.append_history(slot, None, Happened::Plain(Plain::Ended));
+            self.delay_customer_callbacks(slot, limits::SURVEY_FOR);
         }
     }
 
@@ -590,7 +609,7 @@ impl Centre {
         resolved: Option<bool>,
     ) -> Outcome {
         self.require_live(slot)?;
-        self.note_end(slot);
+        self.record_ended_by_agent(slot);
         if disposition.is_some() || resolved.is_some() {
             let details = self.contacts.get_mut(slot).details_mut();
             details.disposition = disposition.or(details.disposition.take());
@@ -627,6 +646,6 @@ impl Centre {
         let details = self.contacts.get_mut(slot).details_mut();
         details.disposition = Some(disposition.clone());
         details.resolved = Some(resolved);
-        self.tell_contact(slot, ContactEvent::DispositionSet { disposition, resolved });
+        self.emit_contact_event(slot, ContactEvent::DispositionSet { disposition, resolved });
     }
 }

@@ -21,7 +21,7 @@ impl Centre {
 
     /// Returns the engagement of a contact on an island if its agent is remote.
     pub(super) fn remote_engagement(&self, contact: &Contact) -> Option<Engagement> {
-        let own = self.island.as_ref().filter(|_| self.goes_by(rules::LEVEL_5))?;
+        let own = self.island.as_ref().filter(|_| self.supports_level(rules::LEVEL_5))?;
         contact.stage.engagement().filter(|with| *self.sites.get(with.site).id() != own.island.site)
     }
 
@@ -52,7 +52,7 @@ impl Centre {
         let contact = self.contacts.get(slot);
         let talks = matches!(contact.stage, Stage::Connected { .. } | Stage::Held { .. });
         match self.remote_engagement(contact).filter(|with| talks && with.token == token) {
-            Some(with) => self.part_cities(slot, with),
+            Some(with) => self.split_cross_site_call(slot, with),
             None => return false,
         }
         true
@@ -73,14 +73,14 @@ impl Centre {
             WorkCommand::Transfer { .. } => true,
             _ => false,
         };
-        leaves && self.goes_by(rules::LEVEL_5) && self.may_go_on_there(slot)
+        leaves && self.supports_level(rules::LEVEL_5) && self.may_continue_on_island(slot)
     }
 
     // -- The merge ----------------------------------------------------------------------------------
 
     /// Returns the disposition and notes that a remote agent entered for a conversation that is still open in the cluster.
     pub(super) fn remote_agent_input(&self, copy: &Contact) -> Option<Earlier> {
-        let with = copy.stage.engagement().filter(|_| self.goes_by(rules::LEVEL_5))?;
+        let with = copy.stage.engagement().filter(|_| self.supports_level(rules::LEVEL_5))?;
         // An agent without a session worked on the island, which has the newer data.
         self.agents.get(with.agent).live_session()?;
         let details = copy.details.as_deref()?;
@@ -95,7 +95,8 @@ impl Centre {
 
     /// Whether the cluster had taken this conversation from its agent during the partition.
     pub(super) fn was_released(&self, copy: &Contact, token: OfferToken) -> bool {
-        self.goes_by(rules::LEVEL_5) && copy.past_offers.iter().any(|past| past.token == token)
+        self.supports_level(rules::LEVEL_5)
+            && copy.past_offers.iter().any(|past| past.token == token)
     }
 
     /// Ends the wrap-up and the "other call" state that stood in for a conversation that the agent now has again.

@@ -13,7 +13,7 @@ use crate::limits;
 use crate::record::Outcome;
 use crate::report::Tally;
 use crate::table::Slot;
-use crate::timers::{Due, Owner};
+use crate::timers::{DeadlineOwner, Due};
 use crate::way::{Happened, Plain};
 
 impl Centre {
@@ -28,7 +28,7 @@ impl Centre {
             return;
         }
         self.entry.fired = true;
-        self.end_tally();
+        self.flush_interval_stats();
         for _ in 0..limits::DEADLINES_PER_ENTRY_MAX {
             let Some(due) = self.timers.pop_due(self.clocks) else {
                 break;
@@ -40,7 +40,7 @@ impl Centre {
     }
 
     /// Records the statistics of completed 15-minute intervals.
-    fn end_tally(&mut self) {
+    fn flush_interval_stats(&mut self) {
         let now = self.clocks.now;
         // An island keeps its agents' time in its statistics until the merge.
         if self.island.is_none() && self.tally.is_over(now) {
@@ -52,7 +52,7 @@ impl Centre {
     /// Fires a contact's overdue deadlines, which must precede any command on it. Returns whether
     /// any fired.
     pub(crate) fn fire_overdue(&mut self, slot: Slot<Contact>) -> bool {
-        self.fire_overdue_of(Owner::Contact, slot.index())
+        self.fire_overdue_of(DeadlineOwner::Contact, slot.index())
     }
 
     /// Fires the overdue deadlines of the agent, queue or site that `command` targets.
@@ -61,10 +61,16 @@ impl Centre {
             return; // Nothing is overdue.
         }
         let (owner, slot) = match command.terms().subject {
-            Subject::Agent(id) => (Owner::Agent, self.agents.find(id.as_str()).map(Slot::index)),
-            Subject::Queue(id) => (Owner::Queue, self.queues.find(id.as_str()).map(Slot::index)),
+            Subject::Agent(id) => {
+                (DeadlineOwner::Agent, self.agents.find(id.as_str()).map(Slot::index))
+            }
+            Subject::Queue(id) => {
+                (DeadlineOwner::Queue, self.queues.find(id.as_str()).map(Slot::index))
+            }
             // Whether a drill may start depends on the site's state.
-            Subject::Site(id) => (Owner::Site, self.sites.find(id.as_str()).map(Slot::index)),
+            Subject::Site(id) => {
+                (DeadlineOwner::Site, self.sites.find(id.as_str()).map(Slot::index))
+            }
             // A contact's deadlines are fired on lookup.
             Subject::Contact(_) | Subject::Other(_) | Subject::Centre => return,
         };
@@ -79,11 +85,11 @@ impl Centre {
             return;
         }
         if let Some(slot) = self.queues.find(queue.as_str()) {
-            self.fire_overdue_of(Owner::Queue, slot.index());
+            self.fire_overdue_of(DeadlineOwner::Queue, slot.index());
         }
     }
 
-    pub(crate) fn fire_overdue_of(&mut self, owner: Owner, slot: usize) -> bool {
+    pub(crate) fn fire_overdue_of(&mut self, owner: DeadlineOwner, slot: usize) -> bool {
         let mut any = false;
         // A removed owner has no deadlines, which ends the loop.
         while let Some(due) = self.timers.take_due(owner, slot as u32, self.clocks) {
@@ -97,29 +103,33 @@ impl Centre {
 
     fn fire(&mut self, due: Due) {
         match due.owner {
-            Owner::Contact => {
+            DeadlineOwner::Contact => {
                 let slot = Slot::new(due.slot);
                 // The timer has left the heap, so mark the owner as changed to have its timers set
                 // again.
                 self.contacts.get_mut(slot);
-                if due.attended { self.contact_deadline(slot) } else { self.review_contact(slot) }
+                if due.attended {
+                    self.on_contact_deadline(slot)
+                } else {
+                    self.review_contact(slot)
+                }
             }
-            Owner::Agent => {
+            DeadlineOwner::Agent => {
                 let slot = Slot::new(due.slot);
                 self.agents.get_mut(slot);
-                if due.attended { self.agent_deadline(slot) } else { self.end_move(slot) }
+                if due.attended { self.on_agent_deadline(slot) } else { self.end_move(slot) }
             }
-            Owner::Queue => {
+            DeadlineOwner::Queue => {
                 let slot = Slot::new(due.slot);
                 self.queues.get_mut(slot);
                 self.reopen(slot);
             }
-            Owner::Site => {
+            DeadlineOwner::Site => {
                 let slot = Slot::new(due.slot);
                 self.sites.get_mut(slot);
-                self.review_site(slot);
+                self.on_site_timer(slot);
             }
-            Owner::Calendar => {
+            DeadlineOwner::Calendar => {
                 let entry = self.calendars.get_mut(Slot::new(due.slot));
                 entry.alarm = None;
                 let calendar = entry.config.id.as_str().into();
@@ -131,7 +141,7 @@ impl Centre {
 
     /// Handles an agent's deadline: a transferred contact's wrap-up expired, or the agent did not
     /// reconnect.
-    fn agent_deadline(&mut self, slot: Slot<Agent>) {
+    fn on_agent_deadline(&mut self, slot: Slot<Agent>) {
         let now = self.clocks.attended();
         let agent = self.agents.get(slot);
         let due = agent.passed_on.iter().filter(|passed_on| passed_on.deadline <= now);
@@ -143,39 +153,41 @@ impl Centre {
     }
 
     /// Handles a contact's attended-time deadline.
-    fn contact_deadline(&mut self, slot: Slot<Contact>) {
+    fn on_contact_deadline(&mut self, slot: Slot<Contact>) {
         if self.keep_call(slot) {
             return;
         }
         match self.contacts.get(slot).stage {
-            Stage::Queued => self.give_up_waiting(slot, true),
-            Stage::Stranded { .. } if self.may_be_left(slot) => self.leave_callback(slot),
+            Stage::Queued => self.on_max_wait(slot, true),
+            Stage::Stranded { .. } if self.is_failover_deadline(slot) => {
+                self.release_callback(slot)
+            }
             Stage::Stranded { .. } => self.close_unanswered(slot, Outcome::LostIngress),
             Stage::Offered { with, .. } => {
                 let unanswered = self.unanswered(slot);
                 self.end_offer(slot, with, OfferEnd::Rona);
-                self.punish_ringing(with.agent, unanswered);
+                self.apply_rona(with.agent, unanswered);
                 self.return_to_queue(slot);
             }
             Stage::Accepted { with, .. } if self.contacts.get(slot).is_outgoing() => {
-                self.end_call(slot, with, None);
+                self.close_failed_outbound(slot, with, None);
             }
             Stage::Accepted { with, .. }
-                if self.goes_by(3)
+                if self.supports_level(3)
                     && self.lacks_ingress(slot)
-                    && !self.may_be_handed_over(slot) =>
+                    && !self.can_fail_over(slot) =>
             {
                 self.end_offer(slot, with, OfferEnd::IngressLost);
                 self.strand(slot);
             }
             // Also applies if the connector is gone: it may have dialled the customer, so another
             // must not do so immediately.
-            Stage::Accepted { with, .. } if self.is_called_back(slot) => {
-                self.await_report(slot, with);
+            Stage::Accepted { with, .. } if self.is_pending_callback(slot) => {
+                self.on_callback_connect_timeout(slot, with);
             }
             Stage::Accepted { with, .. } => {
                 self.end_offer(slot, with, OfferEnd::BridgeTimeout);
-                if self.is_front_end_silent(slot) {
+                if self.is_ingress_unresponsive(slot) {
                     self.strand(slot);
                 } else {
                     self.return_to_queue(slot);
@@ -184,10 +196,10 @@ impl Centre {
             Stage::Connected { with, .. } | Stage::Held { with, .. }
                 if self.is_left_alone(slot, with) =>
             {
-                self.give_to_others(slot, with);
+                self.reassign_from_lost_agent(slot, with);
             }
             Stage::Connected { with, .. } | Stage::Held { with, .. } => {
-                self.give_up_talk(slot, with.agent);
+                self.on_conversation_dropped(slot, with.agent);
                 self.finish_talk(slot);
                 self.close(slot, Outcome::Orphaned);
             }
@@ -198,7 +210,7 @@ impl Centre {
 
     /// Returns whether the ingress has repeatedly timed out bridging this contact. The ingress is
     /// then treated as gone, and no agent is rung until it claims the contact.
-    fn is_front_end_silent(&self, slot: Slot<Contact>) -> bool {
+    fn is_ingress_unresponsive(&self, slot: Slot<Contact>) -> bool {
         let past = &self.contacts.get(slot).past_offers;
         let last = past.iter().rev().take(limits::BRIDGE_TIMEOUTS_MAX);
         past.len() >= limits::BRIDGE_TIMEOUTS_MAX
@@ -208,7 +220,7 @@ impl Centre {
     /// Re-evaluates a waiting contact's demand, or enqueues a scheduled contact that is due.
     pub(crate) fn review_contact(&mut self, slot: Slot<Contact>) {
         match self.contacts.get(slot).stage {
-            Stage::Queued => self.wait_anew(slot),
+            Stage::Queued => self.refresh_demand(slot),
             Stage::Scheduled { .. } => {
                 // Steps and waiting time start when the contact becomes due.
                 let contact = self.contacts.get(slot);
@@ -222,7 +234,7 @@ impl Centre {
                 contact.wait_deadline = wait_deadline;
                 (contact.step, contact.spilled) = (0, false);
                 let queue = contact.queue;
-                self.note_way(slot, None, Happened::Plain(Plain::Due));
+                self.append_history(slot, None, Happened::Plain(Plain::Due));
                 self.queues.get_mut(queue).length += u32::from(self.is_customer(slot));
                 self.return_to_queue(slot);
             }

@@ -38,7 +38,7 @@ impl Centre {
         record: &ContactRecord,
         copy: Option<&Contact>,
     ) {
-        let is_counted = self.goes_by(rules::LEVEL_5) && record.consult_of.is_none();
+        let is_counted = self.supports_level(rules::LEVEL_5) && record.consult_of.is_none();
         let Some(drill) = drill_of(&mut self.drills, island).filter(|_| is_counted) else { return };
         let ContactRecord { arrived, channel, ref queue, ref way, .. } = *record;
         let counted = copy.and_then(|copy| copy.answered);
@@ -47,9 +47,9 @@ impl Centre {
         if is_inbound && record.agent.is_none() {
             let waited = record.closed.since(record.entered_queue);
             let target = target_of(&self.queues, queue);
-            count_at(drill, record.closed, |counters| {
-                counters.end_unanswered(record.outcome, waited, target);
-                counters.end_closed(record.outcome);
+            count_in_phase(drill, record.closed, |counters| {
+                counters.count_unanswered_close(record.outcome, waited, target);
+                counters.count_if_queue_closed(record.outcome);
             });
         }
     }
@@ -61,7 +61,7 @@ impl Centre {
         contact: &Contact,
         copy: Option<&Contact>,
     ) {
-        let is_counted = self.goes_by(rules::LEVEL_5) && contact.consult_of().is_none();
+        let is_counted = self.supports_level(rules::LEVEL_5) && contact.consult_of().is_none();
         let Some(drill) = drill_of(&mut self.drills, island).filter(|_| is_counted) else { return };
         let history = MergedHistory {
             arrived: contact.arrived,
@@ -93,13 +93,13 @@ impl MergedHistory<'_> {
                 Happened::Transferred(to) => (queue, entered, is_inbound) = (to, at, true),
                 Happened::Overflowed { to, cause } => {
                     let was_closed = *cause == OverflowCause::Closed;
-                    count_at(drill, at, |counters| counters.overflow(waited, was_closed));
+                    count_in_phase(drill, at, |counters| counters.overflow(waited, was_closed));
                     (queue, entered) = (to, at);
                 }
                 Happened::Plain(Plain::Due) => entered = at,
                 Happened::Plain(Plain::Connected) if is_inbound && Some(at) > self.counted => {
                     let target = target_of(queues, queue).within;
-                    count_at(drill, at, |counters| counters.answer(waited, target));
+                    count_in_phase(drill, at, |counters| counters.answer(waited, target));
                 }
                 _ => {}
             }
@@ -113,7 +113,7 @@ fn drill_of<'a>(drills: &'a mut [Drill], island: &Island) -> Option<&'a mut Dril
 }
 
 /// Counts the end of a wait in the phase of the drill in which it happened.
-fn count_at(drill: &mut Drill, at: LogTime, count: impl FnOnce(&mut QueueCounters)) {
+fn count_in_phase(drill: &mut Drill, at: LogTime, count: impl FnOnce(&mut QueueCounters)) {
     if at >= drill.failed_until() {
         count(&mut drill.after);
     } else if at >= drill.started {

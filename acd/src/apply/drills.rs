@@ -60,7 +60,7 @@ impl Centre {
         let slot = self.find_site(plan.site())?;
         let revision = self.sites.get(slot).revision;
         check_revision(plan.site().as_str(), expected, Some(revision))?;
-        self.check_all_is_well()?;
+        self.check_cluster_healthy()?;
         self.check_drill_is_safe(slot)?;
         if island && self.sites.get(slot).options.island.is_none() {
             let site = plan.site().as_str().into();
@@ -68,7 +68,7 @@ impl Centre {
             return Err(Rejection::DrillUnsafe { site, why });
         }
         if !plan.overload {
-            self.check_hands_are_left(plan.site())?;
+            self.check_drill_staffing(plan.site())?;
         }
         let now = self.clocks.now;
         let id = DrillId(self.drills.last().map_or(1, |last| last.id.0.saturating_add(1)));
@@ -97,7 +97,7 @@ impl Centre {
             ended: None,
             facts: Facts { stillness_from: now, ..Facts::default() },
             logs: Vec::new(),
-            before: self.counted_lately(),
+            before: self.recent_counters(),
             during: QueueCounters::default(),
             after: QueueCounters::default(),
             island,
@@ -118,7 +118,7 @@ impl Centre {
 
     fn end_drill(&mut self, drill: DrillId, logs: Vec<LogCheck>) -> Outcome {
         let now = self.clocks.now;
-        let alone = self.left_alone(drill);
+        let alone = self.drill_orphan_count(drill);
         let found = self.find_drill(drill)?;
         match found.phase(now) {
             Phase::Failing => return Err(Rejection::DrillRunning { drill }),
@@ -161,7 +161,7 @@ impl Centre {
     // -- Preconditions ----------------------------------------------------------------------------
 
     /// Rejects a drill while any site is unhealthy or any node is leaving.
-    fn check_all_is_well(&self) -> Result<(), Rejection> {
+    fn check_cluster_healthy(&self) -> Result<(), Rejection> {
         let unwell = |site: &&Site| site.state != SiteState::Active || site.silent;
         if let Some(site) = self.sites.iter().filter(unwell).min_by_key(|site| site.id()) {
             let state = if site.silent { "silent" } else { site.state.word() };
@@ -206,7 +206,7 @@ impl Centre {
 
     /// Rejects a drill that would itself overload a queue. Scans every agent and contact once, as a
     /// real site loss does.
-    fn check_hands_are_left(&self, site: &SiteId) -> Result<(), Rejection> {
+    fn check_drill_staffing(&self, site: &SiteId) -> Result<(), Rejection> {
         let board = self.board();
         let impact = board.site_impact(site, &self.attached_only_at(site));
         let short =
@@ -220,7 +220,7 @@ impl Centre {
     }
 
     /// Sums all queues' counters for the current and previous intervals.
-    fn counted_lately(&self) -> QueueCounters {
+    fn recent_counters(&self) -> QueueCounters {
         let mut sum = QueueCounters::default();
         for queue in self.queues.iter() {
             let block = queue.metrics.at(self.clocks.now, &self.settings);
@@ -242,7 +242,7 @@ impl Centre {
 
     /// Returns the number of conversations at an island drill's site that still lack their agent or
     /// ingress.
-    fn left_alone(&self, drill: DrillId) -> u32 {
+    fn drill_orphan_count(&self, drill: DrillId) -> u32 {
         let drill = self.drill(drill).filter(|drill| drill.island);
         let Some(site) = drill.and_then(|drill| self.sites.find(drill.site().as_str())) else {
             return 0;
@@ -268,7 +268,7 @@ impl Centre {
 
     /// Tracks the longest gap between log entries that starts in the failure phase. Called before
     /// each entry is applied.
-    pub(super) fn measure_stillness(&mut self) {
+    pub(super) fn measure_log_stall(&mut self) {
         let (now, previous) = (self.clocks.now, self.entry.previous);
         let is_failing = |drill: &&mut Drill| drill.phase(previous) == Phase::Failing;
         let Some(drill) = self.drills.last_mut().filter(is_failing) else { return };
@@ -285,12 +285,12 @@ impl Centre {
         }
         let Some(mut drill) = self.drills.pop() else { return };
         for event in &self.events[from..] {
-            self.note(&mut drill, event);
+            self.record_drill_event(&mut drill, event);
         }
         self.drills.push(drill);
     }
 
-    fn note(&self, drill: &mut Drill, event: &Event) {
+    fn record_drill_event(&self, drill: &mut Drill, event: &Event) {
         let now = self.clocks.now;
         let is_failing = drill.phase(now) == Phase::Failing;
         let is_there = |site: &SiteId| site == drill.plan.site();
@@ -302,16 +302,16 @@ impl Centre {
                         SiteState::Lost => &mut facts.lost,
                         _ => &mut facts.suspect,
                     };
-                    note_first(first, now);
+                    record_first_time(first, now);
                     if is_failing {
                         // The site had returned only briefly.
                         facts.active = None;
                     }
                 }
-                SiteState::Returning { .. } => note_first(&mut facts.returning, now),
+                SiteState::Returning { .. } => record_first_time(&mut facts.returning, now),
                 // Can precede the abort entry: a recalled site returns without waiting for it.
                 SiteState::Active if !is_failing || facts.was_gone() => {
-                    note_first(&mut facts.active, now);
+                    record_first_time(&mut facts.active, now);
                 }
                 SiteState::Active | SiteState::Draining | SiteState::Drained => {}
             },
@@ -326,33 +326,33 @@ impl Centre {
             }
             Event::Contact { contact, what } => match what {
                 ContactEvent::Offered { site, .. } if is_failing && !is_there(site) => {
-                    note_first(&mut facts.offer, now);
-                    if facts.moved.is_none() && self.was_taken_back(contact, drill.started) {
+                    record_first_time(&mut facts.offer, now);
+                    if facts.moved.is_none() && self.was_offer_withdrawn(contact, drill.started) {
                         facts.moved = Some((contact.clone(), now));
                     }
                 }
                 ContactEvent::OfferEnded { agent, end: OfferEnd::AgentLost, .. }
-                    if self.works_at(agent).is_some_and(is_there) =>
+                    if self.session_site(agent).is_some_and(is_there) =>
                 {
-                    count_one(&mut facts.taken_back);
+                    increment(&mut facts.taken_back);
                 }
-                ContactEvent::Stranded { .. } => count_one(&mut facts.stranded),
-                ContactEvent::Resumed => count_one(&mut facts.resumed),
-                ContactEvent::Orphaned { .. } => count_one(&mut facts.orphaned),
+                ContactEvent::Stranded { .. } => increment(&mut facts.stranded),
+                ContactEvent::Resumed => increment(&mut facts.resumed),
+                ContactEvent::Orphaned { .. } => increment(&mut facts.orphaned),
                 ContactEvent::Closed(record) if drill.island && is_there(&record.site) => {
                     use Ending::{Cut, LostIngress, Orphaned};
                     if matches!(record.outcome, Orphaned | LostIngress | Cut) {
-                        count_one(&mut facts.parted);
+                        increment(&mut facts.parted);
                     }
                 }
                 _ => {}
             },
             Event::Agent { agent, what } => match what {
-                AgentEvent::Unreachable if self.works_at(agent).is_some_and(is_there) => {
-                    count_one(&mut facts.agents_unreachable);
+                AgentEvent::Unreachable if self.session_site(agent).is_some_and(is_there) => {
+                    increment(&mut facts.agents_unreachable);
                 }
                 AgentEvent::LoggedIn { site, .. } if is_failing && !is_there(site) => {
-                    count_one(&mut facts.log_ins_elsewhere);
+                    increment(&mut facts.log_ins_elsewhere);
                 }
                 _ => {}
             },
@@ -361,23 +361,23 @@ impl Centre {
     }
 
     /// Returns the site of an agent's latest session.
-    fn works_at(&self, agent: &AgentId) -> Option<&SiteId> {
+    fn session_site(&self, agent: &AgentId) -> Option<&SiteId> {
         let session = self.agents.by_key(agent.as_str())?.session?;
         Some(self.sites.get(session.site).id())
     }
 
     /// Returns whether the contact's last offer was withdrawn at or after `since` because its agent
     /// was lost.
-    fn was_taken_back(&self, contact: &ContactId, since: LogTime) -> bool {
+    fn was_offer_withdrawn(&self, contact: &ContactId, since: LogTime) -> bool {
         let last = self.contacts.by_key(contact.as_str()).and_then(|c| c.past_offers.last());
         last.is_some_and(|offer| offer.end == OfferEnd::AgentLost && offer.ended >= since)
     }
 }
 
-fn note_first(at: &mut Option<LogTime>, now: LogTime) {
+fn record_first_time(at: &mut Option<LogTime>, now: LogTime) {
     at.get_or_insert(now);
 }
 
-fn count_one(count: &mut u32) {
+fn increment(count: &mut u32) {
     *count = count.saturating_add(1);
 }

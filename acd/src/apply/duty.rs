@@ -26,7 +26,7 @@ impl Centre {
     ) -> Outcome {
         match command {
             DutyCommand::Elevate { duration } => self.elevate(principal, duration),
-            DutyCommand::StepDown { elevation } => self.step_down(principal, elevation),
+            DutyCommand::StepDown { elevation } => self.drop_elevation(principal, elevation),
             DutyCommand::RaiseAlarm { alarm, text, critical } => {
                 self.raise_alarm(alarm, text, critical)
             }
@@ -69,7 +69,7 @@ impl Centre {
         request: &Request,
         command: &Command,
     ) -> Result<(), Rejection> {
-        let takes_one = || self.goes_by(RULES_OF_DUTY) && command.terms().takes_elevation;
+        let takes_one = || self.supports_level(RULES_OF_DUTY) && command.terms().takes_elevation;
         let Some(number) = request.elevation.filter(|_| takes_one()) else { return Ok(()) };
         let why = match self.elevations.get(&number) {
             _ if number == Seq(0) => "this console only looks",
@@ -82,8 +82,8 @@ impl Centre {
 
     /// Drops the request's elevation below the feature level that introduced elevations, so that
     /// binaries without the field reach the same state.
-    pub(crate) fn as_the_rules_have_it(&self, request: Request) -> Request {
-        let elevation = request.elevation.filter(|_| self.goes_by(RULES_OF_DUTY));
+    pub(crate) fn strip_unsupported_elevation(&self, request: Request) -> Request {
+        let elevation = request.elevation.filter(|_| self.supports_level(RULES_OF_DUTY));
         Request { elevation, ..request }
     }
 
@@ -93,7 +93,7 @@ impl Centre {
         let now = self.clocks.now;
         let good = self.elevations.values().filter(|known| known.is_good(now)).count();
         limit("elevations at one time", good + 1, limits::ELEVATIONS_MAX)?;
-        if self.goes_by(crate::rules::LEVEL_5) {
+        if self.supports_level(crate::rules::LEVEL_5) {
             let own = self.elevations.values().filter(|known| known.principal == *principal);
             let own = own.filter(|known| known.is_good(now)).count();
             limit("elevations of one principal", own + 1, limits::ELEVATIONS_PER_PRINCIPAL_MAX)?;
@@ -107,11 +107,12 @@ impl Centre {
         Ok(Reply::Elevated(elevation))
     }
 
-    fn step_down(&mut self, principal: &PrincipalId, number: Seq) -> Outcome {
+    fn drop_elevation(&mut self, principal: &PrincipalId, number: Seq) -> Outcome {
         let now = self.clocks.now;
         let known = self.elevations.get(&number).filter(|known| known.is_good(now));
         let known = known.ok_or_else(|| unknown("elevation", &format!("{}", number.0)))?;
-        if known.principal != *principal && !self.holds_any(principal, Roles::of(&[Role::Admin])) {
+        if known.principal != *principal && !self.has_any_role(principal, Roles::of(&[Role::Admin]))
+        {
             let (principal, owner) = (principal.as_str().into(), known.principal.as_str().into());
             return Err(Rejection::NotYours { principal, owner });
         }
@@ -170,7 +171,7 @@ impl Centre {
         principal: &PrincipalId,
         note: Option<&Label>,
     ) -> Outcome {
-        let (now, has_notes) = (self.clocks.now, self.goes_by(4));
+        let (now, has_notes) = (self.clocks.now, self.supports_level(4));
         let alarm = self.find_alarm(id)?;
         let before = alarm.acknowledged_by.replace(principal.clone());
         if has_notes {

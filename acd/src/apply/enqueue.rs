@@ -15,7 +15,7 @@ use crate::ids::{ContactId, PrincipalId};
 use crate::limits;
 use crate::matching::fit::{DemandKey, Scope};
 use crate::queue::Queue;
-use crate::record::{Outcome as Ending, TurnedAway, can_name};
+use crate::record::{Outcome as Ending, TurnedAway, is_valid_identifier};
 use crate::rejection::Rejection;
 use crate::reply::Reply;
 use crate::site::Site;
@@ -44,15 +44,15 @@ pub(crate) struct NewContact {
 
 impl Centre {
     pub(crate) fn enqueue(&mut self, principal: &PrincipalId, command: Enqueue) -> Outcome {
-        let asked_for = command.asked_for.filter(|_| self.goes_by(3));
+        let asked_for = command.asked_for.filter(|_| self.supports_level(3));
         let fingerprint = match asked_for {
-            Some(asked_for) => asked_fingerprint(principal, asked_for, &mut self.digest),
+            Some(asked_for) => request_fingerprint(principal, asked_for, &mut self.digest),
             None => enqueue_fingerprint(principal, &command, &mut self.digest),
         };
-        if let Some(repeat) = self.repeated_enqueue(&command.contact, fingerprint)? {
+        if let Some(repeat) = self.enqueue_retry_reply(&command.contact, fingerprint)? {
             return Ok(repeat);
         }
-        self.check_arrival(principal, command.channel)?;
+        self.check_island_arrival(principal, command.channel)?;
         let Enqueue { contact, queue, channel, priority, site, requirements, .. } = command;
         let queue = self.find_queue(&queue)?;
         let config = &self.queues.get(queue).config;
@@ -80,8 +80,8 @@ impl Centre {
             let what = "only callbacks can be scheduled";
             return Err(Rejection::InvalidConfig { what });
         }
-        let later = self.time_of_callback(command.not_before)?;
-        self.check_room_for_contact()?;
+        let later = self.checked_callback_time(command.not_before)?;
+        self.check_contact_limit()?;
         let new = NewContact {
             id: contact,
             channel,
@@ -96,18 +96,19 @@ impl Centre {
             effective: self.reported_time().0.cast_signed().saturating_sub_unsigned(head_start.0),
             consult_of: None,
         };
-        let admission = if later.is_some() { Admission::Here } else { self.admit(queue, channel) };
-        self.check_room_for_demand(&new)?;
+        let admission =
+            if later.is_some() { Admission::Admitted } else { self.admit(queue, channel) };
+        self.check_demand_limit(&new)?;
 
         // No rejections from here on. Mark the ingress as live, or the contact would be stranded
         // after its first missed offer.
-        self.hear(principal);
+        self.mark_ingress_live(principal);
         let (slot, reply) = self.create_contact(new);
         match admission {
-            Admission::Here => {}
+            Admission::Admitted => {}
             Admission::Elsewhere(other, cause) => self.enter_queue(slot, other, cause),
             Admission::AsCallback(cause) => self.become_callback(slot, Some(cause)),
-            Admission::Nowhere(why) => {
+            Admission::NotAdmitted(why) => {
                 let outcome = match why {
                     TurnedAway::Closed => Ending::TurnedAwayClosed,
                     TurnedAway::Full => Ending::TurnedAwayFull,
@@ -119,9 +120,9 @@ impl Centre {
         if let Some(agent) = command.preferred {
             let wait = command.preferred_wait.unwrap_or(preferred_wait);
             let from = later.unwrap_or(self.clocks.now);
-            self.prefer(slot, agent, from.plus(wait));
+            self.set_preferred_agent(slot, agent, from.plus(wait));
         }
-        self.comes_on_line(slot);
+        self.on_customer_connected(slot);
         match later {
             Some(until) => self.schedule(slot, until),
             None => self.wait(slot),
@@ -130,7 +131,7 @@ impl Centre {
     }
 
     /// Validates a callback's requested time. Returns `None` unless it is in the future.
-    pub(crate) fn time_of_callback(
+    pub(crate) fn checked_callback_time(
         &self,
         not_before: Option<LogTime>,
     ) -> Result<Option<LogTime>, Rejection> {
@@ -148,7 +149,7 @@ impl Centre {
 
     /// Returns the original reply if this enqueue is a retry, or an error if the id belongs to a
     /// different contact.
-    pub(crate) fn repeated_enqueue(
+    pub(crate) fn enqueue_retry_reply(
         &self,
         id: &ContactId,
         fingerprint: u64,
@@ -169,7 +170,7 @@ impl Centre {
     }
 
     /// Rejects a new contact if the contact limit is reached.
-    pub(crate) fn check_room_for_contact(&self) -> Result<(), Rejection> {
+    pub(crate) fn check_contact_limit(&self) -> Result<(), Rejection> {
         if self.contacts.len() >= limits::CONTACTS_MAX {
             let max = limits::CONTACTS_MAX as u64;
             return Err(Rejection::LimitReached { what: "contacts", max });
@@ -178,7 +179,7 @@ impl Centre {
     }
 
     /// Rejects a contact that needs a new demand class if the class limit is reached.
-    fn check_room_for_demand(&self, new: &NewContact) -> Result<(), Rejection> {
+    fn check_demand_limit(&self, new: &NewContact) -> Result<(), Rejection> {
         if !self.matcher.is_full() {
             return Ok(());
         }
@@ -189,7 +190,7 @@ impl Centre {
             step: 0,
             requirements: new.requirements.clone(),
             scope: scope.in_queue(self.queues.get(new.queue)),
-            cut_off: self.sites.get(new.site).cut_off_sites(),
+            cut_off: self.sites.get(new.site).unreachable_sites(),
             returning: self.sites.get(new.site).is_local_only(self.version).then_some(new.site),
         };
         if self.matcher.is_full_for(&key) {
@@ -207,7 +208,7 @@ impl Centre {
     /// Creates a contact that is counted in its queue but not yet waiting.
     pub(crate) fn create_contact(&mut self, new: NewContact) -> (Slot<Contact>, Reply) {
         if self.erasures.has_contact(&new.id) {
-            Arc::make_mut(&mut self.erasures).forget_contact(&new.id);
+            Arc::make_mut(&mut self.erasures).unlist_contact(&new.id);
         }
         let seq = self.next_seq();
         let now = self.reported_time();
@@ -246,14 +247,14 @@ impl Centre {
             details: None,
         };
         if let Some(customer) = new.consult_of {
-            let live = self.contacts.by_key(customer.as_str()).filter(|_| self.goes_by(3));
+            let live = self.contacts.by_key(customer.as_str()).filter(|_| self.supports_level(3));
             let details = contact.details_mut();
-            details.about = live.map(Contact::to_ask_about).unwrap_or_default();
+            details.about = live.map(Contact::consultation_subject).unwrap_or_default();
             details.erased = live.and_then(|live| live.details.as_deref()?.erased);
             details.consult_of = Some(customer);
         } else {
             self.complete_numbers(&mut contact);
-            self.name_customer(&mut contact);
+            self.set_customer_attribute(&mut contact);
         }
         let in_line = u32::from(contact.is_customer(self.version));
         let slot = self.contacts.insert(contact);
@@ -269,20 +270,20 @@ impl Centre {
             site: self.sites.get(site).id().clone(),
             ingress,
         };
-        self.tell_contact(slot, event);
+        self.emit_contact_event(slot, event);
         (slot, Reply::Enqueued { seq, arrived: now })
     }
 
     /// Copies the values of the configured customer attributes into the standard `customer`
     /// attribute. A value that does not fit is stored separately and used only for search.
-    fn name_customer(&self, contact: &mut Contact) {
-        let plan = self.numbers_at(Some(contact.site));
+    fn set_customer_attribute(&self, contact: &mut Contact) {
+        let plan = self.number_plan_at(Some(contact.site));
         for attribute in &self.customer_attributes {
             let name = contact.attributes.value(attribute.as_str());
             let is_new = |name: &String| {
                 let (known, whole) =
                     (contact.names(), plan.and_then(|plan| self.complete_number(plan, name)));
-                can_name(name)
+                is_valid_identifier(name)
                     && !known.contains(name)
                     && whole.is_none_or(|whole| !known.contains(&whole))
             };
@@ -309,7 +310,7 @@ impl Centre {
         contact.review = Some(until);
         let queue = contact.queue;
         self.queues.get_mut(queue).length -= u32::from(self.is_customer(slot));
-        self.tell_contact(slot, ContactEvent::Scheduled { until });
+        self.emit_contact_event(slot, ContactEvent::Scheduled { until });
     }
 }
 
@@ -352,7 +353,7 @@ fn enqueue_fingerprint(principal: &PrincipalId, command: &Enqueue, out: &mut Dig
 
 /// Computes the fingerprint of an enqueue to which the ingress has added data that may differ
 /// between retries.
-fn asked_fingerprint(principal: &PrincipalId, asked_for: u64, out: &mut Digest) -> u64 {
+fn request_fingerprint(principal: &PrincipalId, asked_for: u64, out: &mut Digest) -> u64 {
     out.clear();
     out.str("asked for").str(principal.as_str()).u64(asked_for);
     out.finish() as u64

@@ -44,7 +44,7 @@ impl Centre {
             let (recordings, contacts) = (recordings.to_vec(), contacts.to_vec());
             erasures.add(Erasure { customer, index, recordings, contacts });
         }
-        erasures.forget_recordings();
+        erasures.prune_recordings();
         // A command that lists contacts concerns a single customer.
         if let Some(customer) = customers.first() {
             contacts.iter().for_each(|contact| self.erase_live(contact, *customer));
@@ -56,14 +56,14 @@ impl Centre {
     pub(super) fn erase_live(&mut self, contact: &ContactId, customer: u128) {
         let Some(slot) = self.find_contact(contact) else { return };
         self.contacts.get_mut(slot).details_mut().erased = Some(customer);
-        if self.is_called_back(slot) && !self.contacts.get(slot).stage.is_live() {
+        if self.is_pending_callback(slot) && !self.contacts.get(slot).stage.is_live() {
             self.close_before_answer(slot, Ending::Withdrawn, OfferEnd::Abandoned);
         }
     }
 
     /// Removes the customer's identity, the notes and the recording from a record. Connectors
     /// delete the recording, even if they report it later.
-    pub(super) fn make_nameless(&mut self, record: &mut ContactRecord, customer: u128) {
+    pub(super) fn anonymise_record(&mut self, record: &mut ContactRecord, customer: u128) {
         record.attributes = Attributes::default();
         record.about = Attributes::default();
         record.notes = None;
@@ -72,7 +72,7 @@ impl Centre {
         if let Some(index) = self.erasures.of(customer) {
             let erasures = Arc::make_mut(&mut self.erasures);
             erasures.add(Erasure { customer, index, recordings, contacts });
-            erasures.forget_recordings();
+            erasures.prune_recordings();
         }
     }
 }

@@ -11,7 +11,7 @@ use crate::centre::Centre;
 use crate::command::IdentityCommand;
 use crate::config::limit;
 use crate::event::Event;
-use crate::identity::{Certificate, Holder, Unlisted, WHENEVER};
+use crate::identity::{ANY_SIGNING_TIME, Certificate, Holder, Unlisted};
 use crate::ids::{PrincipalId, Revision};
 use crate::limits;
 use crate::rejection::Rejection;
@@ -25,36 +25,36 @@ impl Centre {
     pub(super) fn identity_command(&mut self, command: IdentityCommand) -> Outcome {
         match command {
             IdentityCommand::Issue { principal, serial, expires, instead, expected } => {
-                check_person(&principal)?;
+                check_not_node(&principal)?;
                 let known = self.holder(&principal).map(|holder| holder.revision);
                 check_revision(principal.as_str(), expected, known)?;
-                self.issue(&principal, serial, expires, instead)
+                self.issue_certificate(&principal, serial, expires, instead)
             }
             IdentityCommand::Renew { principal, serial, expires } => {
-                check_person(&principal)?;
+                check_not_node(&principal)?;
                 self.renew_certificate(&principal, serial, expires)
             }
             IdentityCommand::Revoke { principal, serial, expected } => {
-                check_person(&principal)?;
+                check_not_node(&principal)?;
                 self.revoke(&principal, serial, expected)
             }
             IdentityCommand::PutSshKey { principal, key, name, expires } => {
-                check_person(&principal)?;
+                check_not_node(&principal)?;
                 let added = self.clocks.now;
                 self.put_ssh_key(SshKey { key, principal, name, added, expires })
             }
             IdentityCommand::DeleteSshKey { key } => self.delete_ssh_key(&key),
             IdentityCommand::Invite { principal, invitation, expires } => {
-                check_person(&principal)?;
+                check_not_node(&principal)?;
                 self.invite(principal, invitation, expires)
             }
             IdentityCommand::DeletePassword { principal } => {
-                check_person(&principal)?;
+                check_not_node(&principal)?;
                 self.delete_password(&principal)
             }
             IdentityCommand::Vouch { principal, roles, limits, until } => {
-                check_person(&principal)?;
-                self.vouch(principal, roles, limits, until)
+                check_not_node(&principal)?;
+                self.put_idp_assertion(principal, roles, limits, until)
             }
         }
     }
@@ -63,8 +63,8 @@ impl Centre {
         if key.key.is_session() || key.key.is_invitation() {
             return Err(of_another_kind());
         }
-        self.check_may_come_in(&key.principal)?;
-        let now = self.certificates_now();
+        self.check_principal_active(&key.principal)?;
+        let now = self.certificate_time();
         if let Some(expires) = key.expires.filter(|expires| *expires <= now) {
             let (value, min, max) = (expires.0, now.0.saturating_add(1), limits::STAMP_MAX);
             return Err(Rejection::OutOfRange { what: "end of a key", value, min, max });
@@ -83,9 +83,9 @@ impl Centre {
     }
 
     /// Rejects a new credential for an unknown or revoked principal.
-    pub(super) fn check_may_come_in(&self, principal: &PrincipalId) -> Result<(), Rejection> {
+    pub(super) fn check_principal_active(&self, principal: &PrincipalId) -> Result<(), Rejection> {
         // A mistyped name would admit a user without any permissions.
-        if self.lasting_roles_of(principal).is_empty() {
+        if self.permanent_roles(principal).is_empty() {
             return Err(unknown("principal", principal.as_str()));
         }
         match self.is_revoked(principal) {
@@ -105,19 +105,19 @@ impl Centre {
         }
     }
 
-    fn issue(
+    fn issue_certificate(
         &mut self,
         principal: &PrincipalId,
         serial: u128,
         expires: LogTime,
         instead: bool,
     ) -> Outcome {
-        let now = self.certificates_now();
+        let now = self.certificate_time();
         if expires <= now {
             let (value, min, max) = (expires.0, now.0.saturating_add(1), limits::STAMP_MAX);
             return Err(Rejection::OutOfRange { what: "end of a certificate", value, min, max });
         }
-        let mut holder = self.holder_or_new(principal);
+        let mut holder = self.subject_or_new(principal);
         holder.certificates.retain(|known| {
             // Allow for clock skew: a certificate that has just expired may still be in use.
             known.expires.plus(limits::CERTIFICATE_KEPT) > now
@@ -135,7 +135,7 @@ impl Centre {
             let issued = self.clocks.now;
             holder.certificates.push(Certificate { serial, issued, expires });
         }
-        self.put_holder(holder)
+        self.put_subject(holder)
     }
 
     fn renew_certificate(
@@ -144,12 +144,12 @@ impl Centre {
         serial: u128,
         expires: LogTime,
     ) -> Outcome {
-        let mut holder = self.holder_or_new(principal);
+        let mut holder = self.subject_or_new(principal);
         // A revoked certificate is no longer listed, so a renewal that races with the revocation fails here.
         let listed = holder.certificates.iter_mut().find(|listed| listed.serial == serial);
         let listed = listed.ok_or_else(|| unknown("certificate", &format!("{serial:032x}")))?;
         listed.expires = listed.expires.max(expires);
-        self.put_holder(holder)
+        self.put_subject(holder)
     }
 
     fn revoke(
@@ -164,11 +164,11 @@ impl Centre {
             return Err(unknown("principal", principal.as_str()));
         }
         check_revision(principal.as_str(), expected, known.map(|holder| holder.revision))?;
-        let mut holder = self.holder_or_new(principal);
+        let mut holder = self.subject_or_new(principal);
         match serial {
             None => {
-                if self.goes_by(4) && !holder.is_revoked() {
-                    holder.since = self.signed_until_now();
+                if self.supports_level(4) && !holder.is_revoked() {
+                    holder.since = self.signing_time_bound();
                 }
                 (holder.certificates, holder.unlisted) = (Vec::new(), None);
             }
@@ -197,43 +197,43 @@ impl Centre {
         let admin = Roles::of(&[Role::Admin]);
         let is_admin =
             self.principals.by_key(principal.as_str()).is_some_and(|p| p.roles.any_of(admin));
-        let can_act = holder.can_act(self.certificates_now());
+        let can_act = holder.can_act(self.certificate_time());
         if is_admin && !can_act && !self.has_another_admin(principal) {
             return Err(Rejection::LastAdmin);
         }
-        let revised = self.put_holder(holder)?;
+        let revised = self.put_subject(holder)?;
         if serial.is_none() {
             // A stolen key must not become valid again with the next certificate.
-            self.drop_ways_in(principal);
+            self.remove_credentials(principal);
         }
         Ok(revised)
     }
 
     /// Invalidates the credentials of a principal that has no roles left, because the name may be
     /// reused.
-    pub(super) fn forget_if_nobody(&mut self, principal: &PrincipalId) {
-        if !self.lasting_roles_of(principal).is_empty() {
+    pub(super) fn invalidate_if_roleless(&mut self, principal: &PrincipalId) {
+        if !self.permanent_roles(principal).is_empty() {
             return;
         }
-        let had_certificates = self.goes_by(4) && self.end_certificates(principal);
-        if self.drop_ways_in(principal) || had_certificates {
+        let had_certificates = self.supports_level(4) && self.invalidate_certificates(principal);
+        if self.remove_credentials(principal) || had_certificates {
             self.events.push(Event::Identity { principal: principal.clone(), revoked: true });
         }
     }
 
     /// Invalidates the certificates of all removed principals, which earlier feature levels left
     /// listed.
-    pub(super) fn forget_nobodies(&mut self) {
-        let now = self.certificates_now();
+    pub(super) fn invalidate_removed_principals(&mut self) {
+        let now = self.certificate_time();
         let is_nobody = |id: &&PrincipalId| {
             // The IdP may vouch for a principal that has no manually assigned role.
-            self.lasting_roles_of(id).is_empty() && self.voucher(id, now).is_none()
+            self.permanent_roles(id).is_empty() && self.voucher(id, now).is_none()
         };
         let names = self.holders.iter().map(|holder| &holder.id).filter(is_nobody);
         let mut names: Vec<_> = names.cloned().collect();
         names.sort();
         for principal in names {
-            if self.end_certificates(&principal) {
+            if self.invalidate_certificates(&principal) {
                 self.events.push(Event::Identity { principal, revoked: true });
             }
         }
@@ -241,24 +241,24 @@ impl Centre {
 
     /// Invalidates all certificates signed so far, so that a future principal of this name inherits
     /// none. Returns whether any may have been valid.
-    fn end_certificates(&mut self, principal: &PrincipalId) -> bool {
-        let before = self.holder_or_new(principal);
+    fn invalidate_certificates(&mut self, principal: &PrincipalId) -> bool {
+        let before = self.subject_or_new(principal);
         // IdP groups could otherwise readmit a revoked principal.
         let barred = before.is_revoked();
-        let since = self.signed_until_now();
+        let since = self.signing_time_bound();
         let unlisted = Some(Unlisted { revoked: Vec::new(), barred });
         let after = Holder { certificates: Vec::new(), unlisted, since, ..before.clone() };
-        let were_any = takes_away(&before, &after);
+        let were_any = invalidates_certificate(&before, &after);
         if after != before {
             // Fails only if there are more certificate subjects than there can be users.
-            drop(self.store_holder(after));
+            drop(self.store_subject(after));
         }
         were_any
     }
 
     /// Removes a principal's keys, password, sessions and IdP assertion. Returns whether it had any
     /// keys, password or sessions.
-    fn drop_ways_in(&mut self, principal: &PrincipalId) -> bool {
+    fn remove_credentials(&mut self, principal: &PrincipalId) -> bool {
         let had_sessions = self.end_sessions(|session| session.principal == *principal);
         let had_password = self.drop_password(principal);
         let voucher = self.vouchers.find(principal.as_str());
@@ -272,7 +272,7 @@ impl Centre {
         had_sessions || had_password || !theirs.is_empty()
     }
 
-    fn holder_or_new(&self, principal: &PrincipalId) -> Holder {
+    fn subject_or_new(&self, principal: &PrincipalId) -> Holder {
         self.holder(principal).cloned().unwrap_or_else(|| Holder {
             id: principal.clone(),
             certificates: Vec::new(),
@@ -283,19 +283,19 @@ impl Centre {
     }
 
     /// Stores a certificate subject and emits an event, if anything changed.
-    fn put_holder(&mut self, holder: Holder) -> Outcome {
-        let before = self.holder_or_new(&holder.id);
+    fn put_subject(&mut self, holder: Holder) -> Outcome {
+        let before = self.subject_or_new(&holder.id);
         if holder == before {
             return Ok(Reply::Revised { revision: before.revision });
         }
-        let (principal, revoked) = (holder.id.clone(), takes_away(&before, &holder));
-        let revision = self.store_holder(holder)?;
+        let (principal, revoked) = (holder.id.clone(), invalidates_certificate(&before, &holder));
+        let revision = self.store_subject(holder)?;
         self.events.push(Event::Identity { principal, revoked });
         Ok(Reply::Revised { revision })
     }
 
     /// Stores a certificate subject and returns its new revision.
-    fn store_holder(&mut self, mut holder: Holder) -> Result<Revision, Rejection> {
+    fn store_subject(&mut self, mut holder: Holder) -> Result<Revision, Rejection> {
         holder.revision.0 += 1;
         let revision = holder.revision;
         if let Some(slot) = self.holders.find(holder.id.as_str()) {
@@ -303,7 +303,7 @@ impl Centre {
             return Ok(revision);
         }
         if self.holders.len() >= limits::HOLDERS_MAX {
-            self.forget_first_removed();
+            self.evict_oldest_subject();
         }
         limit("holders of certificates", self.holders.len() + 1, limits::HOLDERS_MAX)?;
         self.holders.insert(holder);
@@ -312,10 +312,10 @@ impl Centre {
 
     /// Evicts the subject that was removed longest ago and whose name is unused. Its certificates
     /// have most likely expired.
-    fn forget_first_removed(&mut self) {
+    fn evict_oldest_subject(&mut self) {
         let removed = self.holders.slots().filter_map(|slot| {
             let holder = self.holders.get(slot);
-            let is_nobody = |_: &LogTime| self.lasting_roles_of(&holder.id).is_empty();
+            let is_nobody = |_: &LogTime| self.permanent_roles(&holder.id).is_empty();
             Some((holder.removed().filter(is_nobody)?, &holder.id, slot))
         });
         if let Some(first) = removed.min().map(|(.., slot)| slot) {
@@ -326,7 +326,7 @@ impl Centre {
     /// Returns whether a principal other than `but` is an admin with usable credentials.
     pub(crate) fn has_another_admin(&self, but: &PrincipalId) -> bool {
         let admin = Roles::of(&[Role::Admin]);
-        let now = self.certificates_now();
+        let now = self.certificate_time();
         self.principals.iter().any(|other| {
             other.id != *but
                 && other.roles.any_of(admin)
@@ -336,23 +336,23 @@ impl Centre {
 
     /// Returns the current time for certificate validity. Log time is wall time except in a replay,
     /// where certificates never expire.
-    pub(crate) fn certificates_now(&self) -> LogTime {
+    pub(crate) fn certificate_time(&self) -> LogTime {
         if self.replay { LogTime::default() } else { self.clocks.now }
     }
 
     /// Returns an upper bound on the signing time of all existing certificates.
-    fn signed_until_now(&self) -> LogTime {
+    fn signing_time_bound(&self) -> LogTime {
         match self.clocks.now {
-            _ if self.replay => WHENEVER,
+            _ if self.replay => ANY_SIGNING_TIME,
             // Certificates are dated in whole seconds. One dated in this second may predate the command, so it is included.
-            LogTime(ms) if self.goes_by(rules::LEVEL_5) => LogTime((ms / 1_000 + 1) * 1_000),
+            LogTime(ms) if self.supports_level(rules::LEVEL_5) => LogTime((ms / 1_000 + 1) * 1_000),
             now => now,
         }
     }
 }
 
 /// Returns whether the change invalidates a previously valid certificate.
-fn takes_away(before: &Holder, after: &Holder) -> bool {
+fn invalidates_certificate(before: &Holder, after: &Holder) -> bool {
     let others = match (&before.unlisted, &after.unlisted) {
         (Some(but), Some(now_but)) => {
             after.is_past(before.since)
@@ -365,7 +365,7 @@ fn takes_away(before: &Holder, after: &Holder) -> bool {
 }
 
 /// Rejects node principals, whose certificates are issued separately.
-fn check_person(principal: &PrincipalId) -> Result<(), Rejection> {
+fn check_not_node(principal: &PrincipalId) -> Result<(), Rejection> {
     match principal.as_str().starts_with("node-") {
         true => Err(Rejection::NodeIdentity { name: principal.as_str().into() }),
         false => Ok(()),

@@ -63,10 +63,10 @@ impl Centre {
                 self.play_recording(principal, reason, contact, recording, phone)
             }
             ContactCommand::ListenerCalled { contact, phone, outcome } => {
-                self.listener_called(contact, phone, outcome)
+                self.notify_listener(contact, phone, outcome)
             }
             ContactCommand::OnTheLine { contact, number, stays } => {
-                self.note_line(principal, contact, number, stays)
+                self.on_channel_report(principal, contact, number, stays)
             }
         }
     }
@@ -78,21 +78,21 @@ impl Centre {
             let closed = self.closed.find(id).is_some();
             return if closed { Ok(Reply::Done) } else { Err(unknown("contact", id.as_str())) };
         };
-        if self.is_called_by_another(slot, principal) {
+        if self.is_foreign_callback(slot, principal) {
             return Ok(Reply::Done); // Another connector has taken over the call.
         }
         self.backdate(slot, None);
         let contact = self.contacts.get(slot);
         if contact.stage.is_live() {
             if let Stage::Connected { .. } | Stage::Held { .. } = contact.stage {
-                self.note_way(slot, None, Happened::Plain(Plain::HungUp));
+                self.append_history(slot, None, Happened::Plain(Plain::HungUp));
             }
             return self.end_conversation(slot);
         }
         if let Stage::Accepted { with, .. } = contact.stage
             && contact.is_outgoing()
         {
-            self.end_call(slot, with, None);
+            self.close_failed_outbound(slot, with, None);
             return Ok(Reply::Done);
         }
         // This ends the call in which the callback was requested or announced.
@@ -123,7 +123,7 @@ impl Centre {
         {
             return Ok(Reply::Done); // A retry.
         }
-        if !self.may_be_called_back(slot) {
+        if !self.is_callback_eligible(slot) {
             let queue = self.queues.get(contact.queue).id();
             return Err(Rejection::ChannelNotTaken { queue: queue.as_str().into() });
         }
@@ -131,12 +131,12 @@ impl Centre {
             let state = contact.stage.word();
             return Err(Rejection::WrongState { contact: id.clone(), state });
         }
-        let later = self.time_of_callback(not_before)?;
+        let later = self.checked_callback_time(not_before)?;
         let was_stranded = matches!(contact.stage, Stage::Stranded { .. });
-        self.make_callback(slot, None);
+        self.convert_to_callback(slot, None);
         match later {
             Some(until) => self.schedule(slot, until),
-            None if was_stranded && !self.goes_by(3) => self.strand(slot),
+            None if was_stranded && !self.supports_level(3) => self.strand(slot),
             None => self.return_to_queue(slot),
         }
         Ok(Reply::Done)
@@ -144,8 +144,12 @@ impl Centre {
 
     /// Removes an unanswered contact from its queue or offer and converts it to a callback. The
     /// caller must then schedule or requeue it.
-    pub(crate) fn make_callback(&mut self, slot: Slot<Contact>, cause: Option<OverflowCause>) {
-        self.keep_no_longer(slot);
+    pub(crate) fn convert_to_callback(
+        &mut self,
+        slot: Slot<Contact>,
+        cause: Option<OverflowCause>,
+    ) {
+        self.unmark_kept(slot);
         match self.contacts.get(slot).stage {
             Stage::Queued => self.stop_waiting(slot),
             Stage::Offered { with, .. } | Stage::Accepted { with, .. } => {
@@ -163,7 +167,7 @@ impl Centre {
         reference: Label,
     ) -> Outcome {
         let Some(slot) = self.find_own_contact(principal, id)? else {
-            if !self.goes_by(3) {
+            if !self.supports_level(3) {
                 return Err(self.closed_or_unknown(id));
             }
             // A partitioned ingress reports the recording on reconnecting. It goes to the records,
@@ -174,19 +178,19 @@ impl Centre {
                 for customer in erased {
                     erasures.add_recording(customer, reference.clone());
                 }
-                erasures.forget_recordings();
+                erasures.prune_recordings();
                 return Ok(Reply::Done);
             }
             let what = ContactEvent::RecordingSet { reference };
             self.events.push(Event::Contact { contact: id.clone(), what });
             return Ok(Reply::Done);
         };
-        if self.is_called_by_another(slot, principal) {
+        if self.is_foreign_callback(slot, principal) {
             // Belongs to an earlier call; another connector records the current one.
             return Ok(Reply::Done);
         }
         self.contacts.get_mut(slot).details_mut().recording = Some(reference.clone());
-        self.tell_contact(slot, ContactEvent::RecordingSet { reference });
+        self.emit_contact_event(slot, ContactEvent::RecordingSet { reference });
         Ok(Reply::Done)
     }
 
@@ -211,7 +215,7 @@ impl Centre {
         principal: &PrincipalId,
         ingress: &PrincipalId,
     ) -> Result<(), Rejection> {
-        if self.holds_any(principal, Roles::of(&[Role::Node])) {
+        if self.has_any_role(principal, Roles::of(&[Role::Node])) {
             return Ok(());
         }
         self.check_owner(principal, ingress.as_str())
@@ -220,10 +224,10 @@ impl Centre {
     fn attach(&mut self, principal: &PrincipalId, ingress: PrincipalId, node: NodeId) -> Outcome {
         self.check_stream(principal, &ingress)?;
         self.find_host(node)?;
-        if !self.holds_any(&ingress, Roles::of(&[Role::Ingress, Role::Gateway])) {
+        if !self.has_any_role(&ingress, Roles::of(&[Role::Ingress, Role::Gateway])) {
             return Err(unknown("ingress", ingress.as_str()));
         }
-        self.note_front_end(&ingress);
+        self.record_island_ingress(&ingress);
         let nodes = self.ingresses.entry(ingress.clone()).or_default();
         if let Err(at) = nodes.binary_search(&node) {
             nodes.insert(at, node);
@@ -238,13 +242,13 @@ impl Centre {
 
     fn detach(&mut self, principal: &PrincipalId, ingress: PrincipalId, node: NodeId) -> Outcome {
         self.check_stream(principal, &ingress)?;
-        self.lose_stream(&ingress, node);
+        self.on_stream_lost(&ingress, node);
         Ok(Reply::Done)
     }
 
     /// Removes an ingress stream. When the last one is gone, the ingress's live contacts lose their
     /// media.
-    pub(crate) fn lose_stream(&mut self, ingress: &PrincipalId, node: NodeId) {
+    pub(crate) fn on_stream_lost(&mut self, ingress: &PrincipalId, node: NodeId) {
         let Some(nodes) = self.ingresses.get_mut(ingress) else {
             return;
         };
@@ -270,7 +274,7 @@ impl Centre {
             match self.contacts.get(slot).stage {
                 // The call may already be connected, so the ingress has until the connect deadline
                 // to return.
-                Stage::Accepted { .. } if self.goes_by(3) => {}
+                Stage::Accepted { .. } if self.supports_level(3) => {}
                 Stage::Queued => {
                     self.stop_waiting(slot);
                     self.strand(slot);
@@ -292,13 +296,13 @@ impl Centre {
     pub(crate) fn strand(&mut self, slot: Slot<Contact>) {
         let contact = self.contacts.get(slot);
         let deadline = match contact.waits_as() {
-            Channel::Callback if self.goes_by(3) => self.left_at(contact),
-            Channel::Callback => self.attended_in(self.settings.stranded_callback_for),
-            _ => self.attended_in(self.settings.stranded_for),
+            Channel::Callback if self.supports_level(3) => self.reserved_until(contact),
+            Channel::Callback => self.attended_time_after(self.settings.stranded_callback_for),
+            _ => self.attended_time_after(self.settings.stranded_for),
         };
         self.contacts.get_mut(slot).stage = Stage::Stranded { deadline };
-        self.keep_place(slot);
-        self.tell_contact(slot, ContactEvent::Stranded { deadline });
+        self.mark_kept(slot);
+        self.emit_contact_event(slot, ContactEvent::Stranded { deadline });
     }
 
     /// Marks a conversation whose agent or ingress is gone as an orphan, which continues for a
@@ -307,8 +311,8 @@ impl Centre {
     /// If a live ingress carries the call, the deadline is not shortened: the ingress reports the
     /// end, and a lost desktop must not drop the call.
     pub(crate) fn orphan(&mut self, slot: Slot<Contact>) {
-        let sooner = self.attended_in(self.settings.orphan_after);
-        let (is_carried, is_renewed) = (self.is_carried(slot), self.goes_by(3));
+        let sooner = self.attended_time_after(self.settings.orphan_after);
+        let (is_carried, is_renewed) = (self.is_carried(slot), self.supports_level(3));
         let contact = self.contacts.get_mut(slot);
         let (Stage::Connected { deadline, .. } | Stage::Held { deadline, .. }) = &mut contact.stage
         else {
@@ -321,19 +325,21 @@ impl Centre {
         }
         *deadline = next;
         if !core::mem::replace(&mut contact.orphaned, true) {
-            self.tell_contact(slot, ContactEvent::Orphaned { deadline: next });
+            self.emit_contact_event(slot, ContactEvent::Orphaned { deadline: next });
         }
     }
 
     /// Returns whether a live ingress carries the conversation.
     fn is_carried(&self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get(slot);
-        self.goes_by(3) && contact.channel.needs_bridging() && !self.is_gone(&contact.ingress)
+        self.supports_level(3)
+            && contact.channel.needs_bridging()
+            && !self.is_ingress_detached(&contact.ingress)
     }
 
     /// Extends the deadline of an orphan whose ingress has returned but whose agent has not.
-    fn carry_on(&mut self, slot: Slot<Contact>, renewed: AttendedTime) {
-        let sooner = self.attended_in(self.settings.orphan_after);
+    fn extend_orphan_deadline(&mut self, slot: Slot<Contact>, renewed: AttendedTime) {
+        let sooner = self.attended_time_after(self.settings.orphan_after);
         if !self.is_carried(slot) {
             return;
         }
@@ -353,14 +359,15 @@ impl Centre {
             return;
         };
         let agent_is_there = self.agents.get(with.agent).live_session().is_some();
-        let media_is_there = !contact.channel.needs_ingress() || !self.is_gone(&contact.ingress);
+        let media_is_there =
+            !contact.channel.needs_ingress() || !self.is_ingress_detached(&contact.ingress);
         if !media_is_there {
             return;
         }
         let longest = self.queues.get(contact.queue).config.handle_max;
-        let renewed = self.attended_in(longest);
+        let renewed = self.attended_time_after(longest);
         if !agent_is_there {
-            return self.carry_on(slot, renewed);
+            return self.extend_orphan_deadline(slot, renewed);
         }
         let contact = self.contacts.get_mut(slot);
         contact.orphaned = false;
@@ -368,7 +375,7 @@ impl Centre {
         {
             *deadline = renewed;
         }
-        self.tell_contact(slot, ContactEvent::Adopted);
+        self.emit_contact_event(slot, ContactEvent::Adopted);
     }
 
     /// Returns a verdict for each contact that the ingress still holds. Stranded contacts are
@@ -386,9 +393,9 @@ impl Centre {
     }
 
     /// Marks an ingress as live because it sent a command, regardless of its streams.
-    pub(crate) fn hear(&mut self, ingress: &PrincipalId) {
-        self.note_front_end(ingress);
-        if self.is_gone(ingress) {
+    pub(crate) fn mark_ingress_live(&mut self, ingress: &PrincipalId) {
+        self.record_island_ingress(ingress);
+        if self.is_ingress_detached(ingress) {
             self.ingresses.remove(ingress);
             self.resume_callbacks(ingress);
         }
@@ -405,7 +412,7 @@ impl Centre {
             Ok(None) if self.closed.find(id).is_some() => return Verdict::Closed,
             Ok(None) => return Verdict::Unknown,
             // Another connector has taken over the call.
-            Ok(Some(slot)) if self.is_of_another_connector(slot, principal) => {
+            Ok(Some(slot)) if self.is_foreign_contact(slot, principal) => {
                 return match self.close_if_reached(slot, token) {
                     true => Verdict::Closed,
                     false => Verdict::NotYours,
@@ -415,7 +422,7 @@ impl Centre {
         };
         // A claim proves that the ingress is live, even if no stream was reported.
         let ingress = self.contacts.get(slot).ingress.clone();
-        self.hear(&ingress);
+        self.mark_ingress_live(&ingress);
         if self.contacts.try_get(slot).is_none() || self.close_if_reached(slot, token) {
             return Verdict::Closed;
         }
@@ -425,12 +432,12 @@ impl Centre {
         }
         match self.contacts.get(slot).stage {
             // The customer must not be offered to another agent.
-            Stage::Stranded { .. } if self.is_talk_unheard(slot, token) => {
+            Stage::Stranded { .. } if self.has_unreported_conversation(slot, token) => {
                 self.close_unanswered(slot, Ending::Orphaned);
                 Verdict::Closed
             }
             Stage::Stranded { .. } => {
-                self.tell_contact(slot, ContactEvent::Resumed);
+                self.emit_contact_event(slot, ContactEvent::Resumed);
                 self.return_to_queue(slot);
                 // Its maximum wait may have expired in the meantime.
                 if self.contacts.find(id.as_str()).is_some() {
@@ -450,7 +457,8 @@ impl Centre {
     /// Closes a callback whose customer was reached without the cluster's knowledge, so that they
     /// are not called again. Returns whether it did so.
     fn close_if_reached(&mut self, slot: Slot<Contact>, token: Option<OfferToken>) -> bool {
-        let is_reached = self.is_called_back(slot) && self.is_talk_unheard(slot, token);
+        let is_reached =
+            self.is_pending_callback(slot) && self.has_unreported_conversation(slot, token);
         if is_reached {
             self.close_before_answer(slot, Ending::Orphaned, OfferEnd::Withdrawn);
         }
@@ -461,12 +469,13 @@ impl Centre {
     ///
     /// This happens if the connect timeout or the agent's session expired while the ingress could
     /// not report the bridge. A contact that has been transferred since is really waiting.
-    fn is_talk_unheard(&self, slot: Slot<Contact>, token: Option<OfferToken>) -> bool {
+    fn has_unreported_conversation(&self, slot: Slot<Contact>, token: Option<OfferToken>) -> bool {
         use OfferEnd as E;
         let past = self.contacts.get(slot).past_offers.iter().rev();
         let mut since = past.take_while(|past| past.end != E::Transferred);
         let is_unheard = |end: E| matches!(end, E::AgentLost | E::BridgeTimeout | E::IngressLost);
-        self.goes_by(3) && since.any(|past| Some(past.token) == token && is_unheard(past.end))
+        self.supports_level(3)
+            && since.any(|past| Some(past.token) == token && is_unheard(past.end))
     }
 
     // -- Supervisors --------------------------------------------------------------------------------
@@ -478,7 +487,7 @@ impl Centre {
         };
         let contact = self.contacts.get(slot);
         let config = &self.queues.get(to).config;
-        if !contact.is_taken_by(config.channels) {
+        if !contact.matches_channels(config.channels) {
             return Err(Rejection::ChannelNotTaken { queue: config.id.as_str().into() });
         }
         if contact.stage.is_live() || contact.is_outgoing() {
@@ -489,10 +498,10 @@ impl Centre {
             return Ok(Reply::Done);
         }
         let admission = self.admit_from(contact.queue, to, contact.waits_as());
-        if let Admission::Nowhere(_) = admission {
+        if let Admission::NotAdmitted(_) = admission {
             return Err(self.is_closed(to));
         }
-        self.bring(slot, to, OverflowCause::Moved, admission);
+        self.move_unanswered(slot, to, OverflowCause::Moved, admission);
         Ok(Reply::Done)
     }
 

@@ -1,6 +1,6 @@
 //! Computes the undo command of an administrative action, for the audit log.
 
-use super::without_secrets;
+use super::redact_for_audit;
 use crate::agent::Presence;
 use crate::centre::Centre;
 use crate::command::{
@@ -16,7 +16,7 @@ impl Centre {
     /// Returns the command that would undo `command` if it succeeded now, or `None` if it is
     /// irreversible or not administrative.
     pub(crate) fn inverse(&self, command: &Command) -> Option<Command> {
-        if self.goes_by(Put::SINCE)
+        if self.supports_level(Put::SINCE)
             && let Some(object) = self.deleted_by(command)
         {
             return Some(Put { rules: self.version, object, expected: None }.into());
@@ -42,7 +42,7 @@ impl Centre {
             Command::Agent(_) => None,
             Command::Site(site) => self.inverse_of_site(site).map(Command::Site),
             Command::Config(config) => self.inverse_of_config(config),
-            Command::Duty(duty) => self.inverse_of_duty(duty).map(Command::Duty),
+            Command::Duty(duty) => self.inverse_of_operations(duty).map(Command::Duty),
         }
     }
 
@@ -55,7 +55,7 @@ impl Centre {
             Some(C::PutWebhook { config, secret: None, expected: None })
         };
         let before = match command {
-            _ if !self.goes_by(4) => None,
+            _ if !self.supports_level(4) => None,
             Command::Config(C::PutWebhook { config, .. }) => webhook(&config.id),
             Command::Config(C::DeleteWebhook { webhook: id, .. }) => webhook(id),
             Command::Config(C::MoveAgent { agent, .. }) => {
@@ -72,7 +72,7 @@ impl Centre {
             }
             _ => None,
         };
-        Some(without_secrets(before?.into(), self.version))
+        Some(redact_for_audit(before?.into(), self.version))
     }
 
     /// Returns the object that `command` deletes.
@@ -105,7 +105,7 @@ impl Centre {
         })
     }
 
-    fn inverse_of_duty(&self, command: &DutyCommand) -> Option<DutyCommand> {
+    fn inverse_of_operations(&self, command: &DutyCommand) -> Option<DutyCommand> {
         match command {
             // The elevation will draw the next sequence number; nothing else draws one first.
             DutyCommand::Elevate { .. } => {
@@ -151,7 +151,7 @@ impl Centre {
                 fewer: *fewer,
                 expected,
             },
-            SiteCommand::RetireNode { node, .. } if self.goes_by(2) => {
+            SiteCommand::RetireNode { node, .. } if self.supports_level(2) => {
                 SiteCommand::KeepNode { node: *node, expected }
             }
             // The state has no address for a bootstrap node.
@@ -220,7 +220,7 @@ impl Centre {
                 let old = self.agents.by_key(agent.as_str())?;
                 match (duration, &old.moved) {
                     (Some(_), None) => C::EndMove { agent: agent.clone(), expected },
-                    (Some(_), Some(_)) => self.moved_again(agent)?,
+                    (Some(_), Some(_)) => self.restore_move_command(agent)?,
                     // Changes both the roster and the temporary move; one command cannot restore
                     // both.
                     (None, Some(_)) => return None,
@@ -233,7 +233,7 @@ impl Centre {
                     },
                 }
             }
-            C::EndMove { agent, .. } => self.moved_again(agent)?,
+            C::EndMove { agent, .. } => self.restore_move_command(agent)?,
             C::PutPrincipal { principal, .. } => match self.principals.by_key(principal.as_str()) {
                 Some(old) => C::PutPrincipal {
                     principal: principal.clone(),
@@ -316,7 +316,7 @@ impl Centre {
     }
 
     /// Returns the command that restores an agent's temporary move for its remaining duration.
-    fn moved_again(&self, agent: &AgentId) -> Option<ConfigCommand> {
+    fn restore_move_command(&self, agent: &AgentId) -> Option<ConfigCommand> {
         let moved = self.agents.by_key(agent.as_str())?.moved.as_deref()?;
         let rest = moved.until.since(self.clocks.now);
         (rest > Millis::ZERO).then(|| ConfigCommand::MoveAgent {

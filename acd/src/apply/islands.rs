@@ -9,10 +9,10 @@ use crate::centre::Centre;
 use crate::channel::{Channel, Medium};
 use crate::command::{ClusterCommand, Command, DutyCommand, IdentityCommand, SiteCommand};
 use crate::contact::{Contact, Engagement, Stage};
-use crate::dedup::Requests;
+use crate::dedup::RequestDedupTable;
 use crate::event::SiteState;
 use crate::ids::{NodeId, PrincipalId, Seq, SiteId};
-use crate::island::{Island, OwnIsland, before_first};
+use crate::island::{Island, OwnIsland, island_seq_base};
 use crate::members::Recovery;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
@@ -32,7 +32,7 @@ impl Centre {
 
     /// Returns the reply of an ended island, whose state is frozen. Returns `None` if this is not
     /// an ended island or the command starts a new one.
-    pub(super) fn last_answer(&self, command: &Command) -> Option<Outcome> {
+    pub(super) fn ended_island_reply(&self, command: &Command) -> Option<Outcome> {
         use ClusterCommand as L;
         let own = self.island.as_ref().filter(|own| own.over.is_some())?;
         Some(match command {
@@ -47,7 +47,7 @@ impl Centre {
     }
 
     /// On an island, rejects any new contact other than a call from the site's own connectors.
-    pub(super) fn check_arrival(
+    pub(super) fn check_island_arrival(
         &self,
         principal: &PrincipalId,
         channel: Channel,
@@ -65,7 +65,7 @@ impl Centre {
 
     /// On an island, rejects commands reserved for the cluster: all administration except that of
     /// agents and calls.
-    pub(super) fn check_island(&self, command: &Command) -> Result<(), Rejection> {
+    pub(super) fn check_island_command(&self, command: &Command) -> Result<(), Rejection> {
         use ClusterCommand as L;
         use SiteCommand as S;
         let Some(own) = &self.island else { return Ok(()) };
@@ -106,7 +106,7 @@ impl Centre {
         if self.island.as_ref().is_some_and(|own| own.island.epoch == epoch) {
             return Ok(Reply::Done);
         }
-        self.require_first()?;
+        self.require_first_in_entry()?;
         let city = self.find_host(node)?;
         let at = self.sites.get(city);
         if at.drain.is_some() {
@@ -127,7 +127,7 @@ impl Centre {
         let island = Island { epoch, site, began, index, after, front_ends };
         self.island = Some(OwnIsland { island, over: None, ended_by: None, closed: 0 });
         if !mutated!(self, IslandNumbers) {
-            self.last_seq = before_first(self.last_seq, node);
+            self.last_seq = island_seq_base(self.last_seq, node);
         }
         if !mutated!(self, IslandTally) {
             // The cluster counts everything before this point.
@@ -137,30 +137,30 @@ impl Centre {
                 self.agents.get_mut(agent).activity_since = began;
             }
         }
-        self.leave_to_cluster();
-        self.bring_home(city, node);
-        self.leave_contacts(city);
-        self.leave_agents(city);
-        self.be_alone(city, node);
+        self.discard_cluster_state();
+        self.rehome_sessions(city, node);
+        self.discard_remote_contacts(city);
+        self.log_out_remote_agents(city);
+        self.become_sole_member(city, node);
         self.recovery = Some(Recovery { epoch, at: began, known: Seq(0) });
         // Deadlines fire at the end of the entry, once those of the discarded state are gone.
         Ok(Reply::Done)
     }
 
     /// Discards the state that only the cluster continues.
-    fn leave_to_cluster(&mut self) {
+    fn discard_cluster_state(&mut self) {
         self.drills.clear();
         self.tokens.clear();
         self.elevations.clear();
         self.webhooks.clear();
-        self.requests = Requests::default();
+        self.requests = RequestDedupTable::default();
         let invitations: Vec<_> = self.invitations.slots().collect();
         invitations.into_iter().for_each(|slot| drop(self.invitations.remove(slot)));
     }
 
     /// Moves the sessions of agents whose phones are at this site to its node. Such sessions stay
     /// on another site's node after the local node has been restarted.
-    fn bring_home(&mut self, city: Slot<Site>, node: NodeId) {
+    fn rehome_sessions(&mut self, city: Slot<Site>, node: NodeId) {
         let here = self.sites.get(city).id();
         let is_astray = |slot: &Slot<Agent>| {
             let agent = self.agents.get(*slot);
@@ -185,19 +185,19 @@ impl Centre {
         }
     }
 
-    fn leave_contacts(&mut self, city: Slot<Site>) {
+    fn discard_remote_contacts(&mut self, city: Slot<Site>) {
         if mutated!(self, OtherCalls) {
             return;
         }
-        let is_others = |slot: &Slot<Contact>| !self.is_call_of(city, self.contacts.get(*slot));
+        let is_others = |slot: &Slot<Contact>| !self.is_site_call(city, self.contacts.get(*slot));
         let mut others: Vec<_> = self.contacts.slots().filter(is_others).collect();
         others.sort_by_key(|slot| self.contacts.get(*slot).seq);
-        others.into_iter().for_each(|slot| drop(self.take_out(slot)));
+        others.into_iter().for_each(|slot| drop(self.remove_contact_silently(slot)));
     }
 
     /// Returns whether the site's connector has the contact on a call or is about to. Of the
     /// contacts with remote agents, the island keeps only customers.
-    fn is_call_of(&self, city: Slot<Site>, contact: &Contact) -> bool {
+    fn is_site_call(&self, city: Slot<Site>, contact: &Contact) -> bool {
         let is_called = matches!(contact.stage, Stage::Accepted { .. });
         let is_on_line = contact.channel.medium() == Medium::Voice
             && (contact.waits_as() != Channel::Callback || is_called);
@@ -210,7 +210,7 @@ impl Centre {
     }
 
     /// Takes agents at other sites offline on the island.
-    fn leave_agents(&mut self, city: Slot<Site>) {
+    fn log_out_remote_agents(&mut self, city: Slot<Site>) {
         let is_elsewhere = |slot: &Slot<Agent>| {
             self.agents.get(*slot).session.is_some_and(|session| session.site != city)
         };
@@ -226,23 +226,23 @@ impl Centre {
                 self.passed_on.remove(&passed_on.token);
             }
             self.touch(slot);
-            if self.goes_by(rules::LEVEL_5) {
+            if self.supports_level(rules::LEVEL_5) {
                 // The trunk may still work: the connector reports what becomes of these calls.
-                self.lose_work(slot, true);
+                self.release_agent_work(slot, true);
                 continue;
             }
-            self.lose_work(slot, false);
+            self.release_agent_work(slot, false);
             for contact in self.agents.get(slot).work.clone() {
                 let stage = self.contacts.try_get(contact).map(|contact| contact.stage);
                 if let Some(Stage::Connected { with, .. } | Stage::Held { with, .. }) = stage {
-                    self.part_cities(contact, with);
+                    self.split_cross_site_call(contact, with);
                 }
             }
         }
     }
 
     /// Makes `node` the only member. All clients must reconnect.
-    fn be_alone(&mut self, city: Slot<Site>, node: NodeId) {
+    fn become_sole_member(&mut self, city: Slot<Site>, node: NodeId) {
         let sites: Vec<_> = self.sites.slots().collect();
         for slot in sites {
             let site = self.sites.get_mut(slot);
@@ -260,7 +260,7 @@ impl Centre {
         self.ingresses = ingresses.filter(|(id, _)| self.is_connector_of(id, &here)).collect();
         let nodes: Vec<_> = self.nodes.keys().copied().collect();
         for other in nodes {
-            self.lose_node(other);
+            self.on_node_lost(other);
         }
         self.nodes.retain(|other, _| *other == node);
         if let Some(own) = self.nodes.get_mut(&node) {
@@ -271,7 +271,7 @@ impl Centre {
 
     /// Records that this island carries the ingress's calls from now on. Until now another island
     /// at the site may have carried them and counted their agents' time.
-    pub(super) fn note_front_end(&mut self, front_end: &PrincipalId) {
+    pub(super) fn record_island_ingress(&mut self, front_end: &PrincipalId) {
         if self.has_calls_of(front_end) {
             return;
         }
@@ -295,7 +295,7 @@ impl Centre {
             return Err(unknown("island", city.as_str()));
         }
         let nodes: Vec<_> = self.nodes.keys().copied().collect();
-        nodes.into_iter().for_each(|node| self.lose_node(node));
+        nodes.into_iter().for_each(|node| self.on_node_lost(node));
         let is_there = |slot: &Slot<Agent>| {
             let agent = self.agents.get(*slot);
             agent.session.is_some() || agent.is_busy()

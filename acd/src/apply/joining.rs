@@ -75,7 +75,7 @@ impl Centre {
             let max = limits::TOKENS_OPEN_MAX as u64;
             return Err(Rejection::LimitReached { what: "tokens that are open", max });
         }
-        self.forget_tokens();
+        self.prune_join_tokens();
         let id = self.next_seq();
         let expires = now.plus(ttl);
         let token = JoinToken { id, hash, site, role, issued: now, expires, end: None };
@@ -84,7 +84,7 @@ impl Centre {
     }
 
     /// Removes tokens that ended long ago, then the oldest ended tokens beyond the limit.
-    fn forget_tokens(&mut self) {
+    fn prune_join_tokens(&mut self) {
         let now = self.clocks.now;
         self.tokens.retain(|_, IssuedToken { token, .. }| {
             token.is_open(now) || now.since(token.ended(now)) <= limits::TOKEN_KEPT

@@ -22,7 +22,7 @@ impl Centre {
         let contact = self.contacts.get(slot);
         let is_on_line = contact.channel.medium() == Medium::Voice
             && contact.waits_as() != Channel::Callback
-            && self.is_gone(&contact.ingress);
+            && self.is_ingress_detached(&contact.ingress);
         let city = self.site_of_connector(&contact.ingress).filter(|_| is_on_line);
         let city = city.and_then(|city| self.sites.by_key(city.as_str()));
         city.is_some_and(|city| city.may_be_island(self.clocks.now))
@@ -34,9 +34,9 @@ impl Centre {
         if !self.may_be_on_island(slot) {
             return false;
         }
-        let later = self.attended_in(limits::KEPT_CALL_SEEN_AFTER);
+        let later = self.attended_time_after(limits::KEPT_CALL_SEEN_AFTER);
         match self.contacts.get(slot).stage {
-            Stage::Stranded { .. } => self.keep_place(slot),
+            Stage::Stranded { .. } => self.mark_kept(slot),
             Stage::Connected { with, .. }
             | Stage::Held { with, .. }
             | Stage::WrapUp { with, .. }
@@ -45,17 +45,17 @@ impl Centre {
                 self.agents.get_mut(with.agent).activity_since = self.clocks.now;
             }
             Stage::Connected { with, .. } | Stage::Held { with, .. } if self.is_customer(slot) => {
-                self.may_talk_on(slot, with.agent);
-                self.part_cities(slot, with);
+                self.mark_phone_in_use(slot, with.agent);
+                self.split_cross_site_call(slot, with);
                 return true;
             }
             // The connector may have bridged the two without being able to report it.
             Stage::Accepted { with, .. }
-                if self.goes_by(rules::LEVEL_5)
+                if self.supports_level(rules::LEVEL_5)
                     && self.is_customer(slot)
                     && self.agents.get(with.agent).live_session().is_some() =>
             {
-                self.may_talk_on(slot, with.agent);
+                self.mark_phone_in_use(slot, with.agent);
                 return false;
             }
             _ => return false,
@@ -72,7 +72,7 @@ impl Centre {
 
     /// Returns a description of the unknown calls at each site that may be an island. They can be
     /// in any queue and return to it on merge.
-    pub(super) fn calls_of_islands(&self) -> impl Iterator<Item = String> {
+    pub(super) fn describe_island_calls(&self) -> impl Iterator<Item = String> {
         let now = self.clocks.now;
         let cities = self.sites.iter().filter(move |city| city.may_be_island(now));
         cities.map(|city| format!("calls that {} may be serving alone", city.id()))
@@ -104,7 +104,7 @@ impl Centre {
 
     /// Excludes a leaderless `gap` from the time of agents whose sites may have counted it as
     /// islands. A site that was already suspect has been partitioned for longer than the gap.
-    pub(super) fn leave_time_to_islands(&mut self, gap: Millis) {
+    pub(super) fn exclude_island_gap(&mut self, gap: Millis) {
         let may_have_served = |slot: &Slot<Agent>| {
             let session = self.agents.get(*slot).session.filter(|_| self.island.is_none());
             session.map(|session| self.sites.get(session.site)).is_some_and(|city| {
@@ -121,21 +121,21 @@ impl Centre {
 
     /// Returns whether this conversation's customer may still be served by an island after the
     /// remote agent ends it.
-    pub(super) fn may_go_on_there(&self, slot: Slot<Contact>) -> bool {
+    pub(super) fn may_continue_on_island(&self, slot: Slot<Contact>) -> bool {
         matches!(self.contacts.get(slot).stage, Stage::Connected { .. } | Stage::Held { .. })
             && self.is_customer(slot)
             && self.may_be_on_island(slot)
     }
 
     /// Stops counting a contact without an ingress as waiting, if an island may be serving it.
-    pub(super) fn keep_place(&mut self, slot: Slot<Contact>) {
+    pub(super) fn mark_kept(&mut self, slot: Slot<Contact>) {
         if !self.contacts.get(slot).is_kept() && self.may_be_on_island(slot) {
             self.set_kept(slot, true);
         }
     }
 
     /// Resumes counting a kept contact as waiting.
-    pub(super) fn keep_no_longer(&mut self, slot: Slot<Contact>) {
+    pub(super) fn unmark_kept(&mut self, slot: Slot<Contact>) {
         if self.contacts.get(slot).is_kept() {
             self.set_kept(slot, false);
         }
@@ -151,9 +151,9 @@ impl Centre {
 
     /// Separates a customer from an agent on the other side of a partition. The customer is
     /// requeued unless the ingress reports that the conversation continues.
-    pub(super) fn part_cities(&mut self, slot: Slot<Contact>, with: Engagement) {
+    pub(super) fn split_cross_site_call(&mut self, slot: Slot<Contact>, with: Engagement) {
         let queue = self.contacts.get(slot).queue;
-        self.leave_agent(slot, with, queue);
+        self.detach_for_transfer(slot, with, queue);
         if let Some(last) = self.contacts.get_mut(slot).past_offers.last_mut() {
             last.end = OfferEnd::IngressLost;
         }

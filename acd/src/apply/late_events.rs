@@ -32,7 +32,7 @@ impl Centre {
                 )
         );
         // In a replay, log time is unrelated to the client's clock.
-        let applies = reports_event && self.goes_by(rules::LEVEL_5) && !self.replay;
+        let applies = reports_event && self.supports_level(rules::LEVEL_5) && !self.replay;
         let age = age.filter(|_| applies).unwrap_or_default().min(limits::EVENT_AGE_MAX);
         LateEvent { age, backdated: None }
     }

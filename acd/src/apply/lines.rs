@@ -25,7 +25,7 @@ use crate::contact::{Contact, Stage};
 use crate::event::OfferEnd;
 use crate::ids::{ContactId, PrincipalId};
 use crate::limits;
-use crate::lines::{customer_of, hashes, is_same};
+use crate::lines::{customer_index_hash, hashes, is_same};
 use crate::open_lines::OpenLine;
 use crate::rejection::Rejection;
 use crate::reply::Reply;
@@ -41,7 +41,7 @@ impl Centre {
     }
 
     /// Returns whether the call's customer is on the line or being dialled.
-    fn is_on_the_line(&self, slot: Slot<Contact>) -> bool {
+    fn is_customer_on_call(&self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get(slot);
         match contact.stage {
             Stage::WrapUp { .. } => false,
@@ -52,26 +52,28 @@ impl Centre {
 
     /// Returns whether a callback's customer is or may be on another call, or another callback to
     /// them is being offered.
-    fn is_on_another_line(&self, slot: Slot<Contact>) -> bool {
+    fn is_on_another_call(&self, slot: Slot<Contact>) -> bool {
         let now = self.clocks.attended();
         let may_be = |other: &Slot<Contact>| {
             let contact = self.contacts.get(*other);
-            self.is_on_the_line(*other)
+            self.is_customer_on_call(*other)
                 || matches!(contact.stage, Stage::Offered { .. })
                 || now < contact.callback().called_until
         };
         let contact = self.contacts.get(slot);
-        self.other_calls(slot, contact).iter().any(may_be) || self.has_open_line(contact)
+        self.other_calls(slot, contact).iter().any(may_be) || self.has_open_channel(contact)
     }
 
-    fn has_open_line(&self, contact: &Contact) -> bool {
+    fn has_open_channel(&self, contact: &Contact) -> bool {
         hashes(contact).any(|customer| self.open_lines.of(customer).next().is_some())
     }
 
     /// Holds a queued callback if its customer is on another call. Returns `false` if the customer
     /// can be called.
-    pub(crate) fn waits_for_line(&mut self, slot: Slot<Contact>) -> bool {
-        let waits = self.goes_by(4) && self.is_called_back(slot) && self.is_on_another_line(slot);
+    pub(crate) fn hold_if_customer_busy(&mut self, slot: Slot<Contact>) -> bool {
+        let waits = self.supports_level(4)
+            && self.is_pending_callback(slot)
+            && self.is_on_another_call(slot);
         if waits {
             self.stop_waiting(slot);
             self.hold_callback(slot);
@@ -82,42 +84,42 @@ impl Centre {
     fn hold_callback(&mut self, slot: Slot<Contact>) {
         self.contacts.get_mut(slot).callback_mut().held = true;
         // Lease expiry raises no event, so check again after one lease period.
-        let is_leased = self.has_open_line(self.contacts.get(slot));
+        let is_leased = self.has_open_channel(self.contacts.get(slot));
         let after = if is_leased { limits::OPEN_LINE_FOR } else { limits::ON_THE_LINE_FOR };
         self.schedule(slot, self.clocks.now.plus(after));
     }
 
     /// Re-evaluates the callbacks held for a customer who may have hung up.
-    pub(crate) fn leaves_line(&mut self, slot: Slot<Contact>) {
-        if self.goes_by(4) {
+    pub(crate) fn on_customer_disconnected(&mut self, slot: Slot<Contact>) {
+        if self.supports_level(4) {
             let others = self.other_calls(slot, self.contacts.get(slot));
-            self.review_held_for_line(others);
+            self.review_held_callbacks(others);
         }
     }
 
     /// Re-evaluates the held callbacks among `others`, the remaining calls of a customer.
-    pub(crate) fn review_held_for_line(&mut self, mut others: Vec<Slot<Contact>>) {
+    pub(crate) fn review_held_callbacks(&mut self, mut others: Vec<Slot<Contact>>) {
         let is_held = |slot: &Slot<Contact>| {
             let contact = self.contacts.get(*slot);
             matches!(contact.stage, Stage::Scheduled { .. }) && contact.callback().held
         };
-        others.retain(|slot| is_held(slot) && !self.is_on_another_line(*slot));
+        others.retain(|slot| is_held(slot) && !self.is_on_another_call(*slot));
         others.sort_by_key(|slot| self.contacts.get(*slot).place());
         for slot in others {
-            self.review_held(slot);
+            self.review_held_callback(slot);
         }
     }
 
     /// Withdraws callback offers for a customer who is now on a call.
-    pub(crate) fn comes_on_line(&mut self, slot: Slot<Contact>) {
-        if self.goes_by(4) && self.is_on_the_line(slot) {
-            self.withdraw_calls_back(self.other_calls(slot, self.contacts.get(slot)));
+    pub(crate) fn on_customer_connected(&mut self, slot: Slot<Contact>) {
+        if self.supports_level(4) && self.is_customer_on_call(slot) {
+            self.withdraw_callback_offers(self.other_calls(slot, self.contacts.get(slot)));
         }
     }
 
     /// Handles an ingress's report that a customer is on one of its channels without waiting or
     /// talking to an agent, or has left it.
-    pub(crate) fn note_line(
+    pub(crate) fn on_channel_report(
         &mut self,
         principal: &PrincipalId,
         contact: ContactId,
@@ -126,7 +128,7 @@ impl Centre {
     ) -> Outcome {
         let known = self.principals.by_key(principal.as_str());
         let site = known.and_then(|known| self.sites.find(known.site.as_ref()?.as_str()));
-        let customer = customer_of(self.number_in_full(site, number).as_str());
+        let customer = customer_index_hash(self.normalise_site_number(site, number).as_str());
         let calls = self.calls.with(customer).collect();
         if stays {
             let is_new = self.open_lines.of(customer).all(|known| *known != contact);
@@ -135,30 +137,30 @@ impl Centre {
                 self.open_lines.len() + usize::from(is_new),
                 limits::OPEN_LINES_MAX,
             )?;
-            let until = self.attended_in(limits::OPEN_LINE_FOR);
+            let until = self.attended_time_after(limits::OPEN_LINE_FOR);
             self.open_lines.insert(OpenLine { customer, contact, until });
-            self.withdraw_calls_back(calls);
+            self.withdraw_callback_offers(calls);
         } else {
             self.open_lines.remove(customer, &contact);
-            self.review_held_for_line(calls);
+            self.review_held_callbacks(calls);
         }
         Ok(Reply::Done)
     }
 
     /// Withdraws the callback offers among a customer's calls.
-    fn withdraw_calls_back(&mut self, mut others: Vec<Slot<Contact>>) {
+    fn withdraw_callback_offers(&mut self, mut others: Vec<Slot<Contact>>) {
         let is_called = |slot: &Slot<Contact>| {
             let contact = self.contacts.get(*slot);
             // A lost ingress may already have reached the customer.
             matches!(contact.stage, Stage::Offered { .. } | Stage::Accepted { .. })
-                && self.is_called_back(*slot)
-                && !self.is_gone(&contact.ingress)
+                && self.is_pending_callback(*slot)
+                && !self.is_ingress_detached(&contact.ingress)
         };
         others.retain(is_called);
         others.sort_by_key(|slot| self.contacts.get(*slot).place());
         for slot in others {
             let Some(with) = self.contacts.get(slot).stage.engagement() else { continue };
-            self.is_called_no_more(slot);
+            self.clear_callback_reservation(slot);
             self.end_offer(slot, with, OfferEnd::Withdrawn);
             self.hold_callback(slot);
         }
@@ -166,13 +168,13 @@ impl Centre {
 
     /// Delays callbacks to the contact's customer by `after`, the time for which they may stay on
     /// the line regardless of the contact.
-    pub(crate) fn call_back_later(&mut self, slot: Slot<Contact>, after: Millis) {
-        if !self.goes_by(4) {
+    pub(crate) fn delay_customer_callbacks(&mut self, slot: Slot<Contact>, after: Millis) {
+        if !self.supports_level(4) {
             return;
         }
         let soonest = self.clocks.now.plus(after);
         let mut others = self.other_calls(slot, self.contacts.get(slot));
-        others.retain(|other| self.is_called_back(*other));
+        others.retain(|other| self.is_pending_callback(*other));
         others.sort_by_key(|other| self.contacts.get(*other).place());
         for other in others {
             let contact = self.contacts.get(other);
@@ -196,12 +198,13 @@ impl Centre {
 
     /// Rejects a call to a customer who is already on a call. Calls whose ingress is gone are
     /// ignored because they may have dropped.
-    pub(crate) fn check_line_to(&self, number: &PhoneNumber) -> Result<(), Rejection> {
+    pub(crate) fn check_customer_free(&self, number: &PhoneNumber) -> Result<(), Rejection> {
         let is_there = |slot: &Slot<Contact>| {
-            self.is_on_the_line(*slot) && !self.is_gone(&self.contacts.get(*slot).ingress)
+            self.is_customer_on_call(*slot)
+                && !self.is_ingress_detached(&self.contacts.get(*slot).ingress)
         };
-        let customer = customer_of(number.as_str());
-        let calls = self.calls.with(customer).filter(|_| self.goes_by(4)).filter(is_there);
+        let customer = customer_index_hash(number.as_str());
+        let calls = self.calls.with(customer).filter(|_| self.supports_level(4)).filter(is_there);
         let first = calls.map(|slot| self.contacts.get(slot)).min_by_key(|contact| contact.seq);
         match first.map(|contact| &contact.id).or_else(|| self.open_lines.of(customer).next()) {
             Some(contact) => Err(Rejection::CustomerBusy { contact: contact.clone() }),
@@ -229,7 +232,7 @@ impl Centre {
     }
 
     /// Adds an agent to the phone index under each of its phones.
-    pub(crate) fn list_phones(&mut self, slot: Slot<Agent>) {
+    pub(crate) fn index_phones(&mut self, slot: Slot<Agent>) {
         for phone in self.phones_of(slot).iter().flatten() {
             self.phones.add(phone, slot);
         }
@@ -237,7 +240,7 @@ impl Centre {
 
     /// Changes an agent's phone or site. A call in progress stays on its current phone.
     pub(crate) fn change_phone(&mut self, slot: Slot<Agent>, change: impl FnOnce(&mut Agent)) {
-        let is_rung = self.goes_by(4) && self.is_phone_rung(slot);
+        let is_rung = self.supports_level(4) && self.is_phone_rung(slot);
         self.move_to_phone(slot, is_rung, change);
     }
 
@@ -264,8 +267,8 @@ impl Centre {
         let left = left.or(last.filter(|_| stays));
         let left = left.filter(|left| now.as_ref().is_none_or(|now| !is_same(now, left)));
         self.agents.get_mut(slot).left_phone = left.map(Box::new);
-        self.list_phones(slot);
-        if self.goes_by(4) {
+        self.index_phones(slot);
+        if self.supports_level(4) {
             for other in others {
                 self.touch(other);
             }
@@ -288,8 +291,8 @@ impl Centre {
     }
 
     /// Returns the agents who share a phone with this agent, in no particular order.
-    fn sharers(&self, slot: Slot<Agent>) -> Vec<Slot<Agent>> {
-        if !self.phones.are_shared() {
+    fn agents_sharing_phone(&self, slot: Slot<Agent>) -> Vec<Slot<Agent>> {
+        if !self.phones.has_shared_phones() {
             return Vec::new();
         }
         let phones = self.phones_of(slot);
@@ -297,7 +300,7 @@ impl Centre {
     }
 
     /// Returns whether an agent has a call or a call offer.
-    pub(crate) fn is_at_phone(&self, slot: Slot<Agent>) -> bool {
+    pub(crate) fn has_call_or_offer(&self, slot: Slot<Agent>) -> bool {
         self.agents.get(slot).work.iter().any(|contact| {
             let contact = self.contacts.get(*contact);
             contact.channel.medium() == Medium::Voice
@@ -308,16 +311,18 @@ impl Centre {
     /// Returns whether another agent has a call or a call offer on this agent's phone.
     fn is_phone_taken(&self, slot: Slot<Agent>) -> bool {
         let others = self.phones.others(self.phone_of(slot).as_ref(), slot);
-        others.iter().any(|other| self.is_at_phone(*other))
+        others.iter().any(|other| self.has_call_or_offer(*other))
     }
 
     /// Rejects ringing `phone` for monitoring or playback while an agent has a call on it.
     ///
     /// Other calls are left to the connector, since a supervisor who is already listening may
     /// switch to a new target.
-    pub(crate) fn check_free(&self, phone: &Phone) -> Result<(), Rejection> {
-        let talking =
-            self.phones.at(phone).filter(|slot| self.goes_by(4) && self.is_at_phone(*slot));
+    pub(crate) fn check_phone_free(&self, phone: &Phone) -> Result<(), Rejection> {
+        let talking = self
+            .phones
+            .at(phone)
+            .filter(|slot| self.supports_level(4) && self.has_call_or_offer(*slot));
         match talking.map(|slot| self.agents.get(slot)).min_by_key(|agent| agent.seq) {
             Some(agent) => Err(Rejection::AgentBusy { agent: agent.id().as_str().into() }),
             None => Ok(()),
@@ -325,15 +330,15 @@ impl Centre {
     }
 
     /// Updates `phone_taken` for a changed agent and for the agents who share its phone.
-    pub(crate) fn share_phone(&mut self, slot: Slot<Agent>) {
-        let others = self.sharers(slot);
+    pub(crate) fn update_phone_taken(&mut self, slot: Slot<Agent>) {
+        let others = self.agents_sharing_phone(slot);
         if self.agents.get(slot).left_phone.is_some()
-            && !self.is_at_phone(slot)
+            && !self.has_call_or_offer(slot)
             && let Some(left) = self.agents.get_mut(slot).left_phone.take()
         {
             self.phones.remove(&left, slot);
         }
-        if !self.goes_by(4) || others.is_empty() && !self.agents.get(slot).phone_taken {
+        if !self.supports_level(4) || others.is_empty() && !self.agents.get(slot).phone_taken {
             return;
         }
         for agent in others.into_iter().chain([slot]) {
@@ -354,26 +359,26 @@ impl Centre {
     }
 
     /// Frees the phone for the agents who share it, once this agent's conversation has ended.
-    pub(crate) fn leaves_phone(&mut self, slot: Slot<Agent>) {
+    pub(crate) fn release_shared_phone(&mut self, slot: Slot<Agent>) {
         let has_left = self.agents.get(slot).left_phone.is_some();
-        if self.goes_by(4) && (has_left || !self.sharers(slot).is_empty()) {
+        if self.supports_level(4) && (has_left || !self.agents_sharing_phone(slot).is_empty()) {
             self.touch(slot);
         }
     }
 
     /// Handles a conversation that is given up with its contact. The customer may keep talking, and
     /// the hang-up will not be reported.
-    pub(crate) fn give_up_talk(&mut self, slot: Slot<Contact>, agent: Slot<Agent>) {
+    pub(crate) fn on_conversation_dropped(&mut self, slot: Slot<Contact>, agent: Slot<Agent>) {
         if self.site_of_connector(&self.contacts.get(slot).ingress).is_some() {
-            self.call_back_later(slot, limits::ON_THE_LINE_FOR);
+            self.delay_customer_callbacks(slot, limits::ON_THE_LINE_FOR);
         }
-        self.may_talk_on(slot, agent);
+        self.mark_phone_in_use(slot, agent);
     }
 
     /// Marks the agent's phone as in use, because a conversation was given up without a reported
     /// end.
-    pub(crate) fn may_talk_on(&mut self, slot: Slot<Contact>, agent: Slot<Agent>) {
-        for agent in self.agents_at_phone_of(slot, agent) {
+    pub(crate) fn mark_phone_in_use(&mut self, slot: Slot<Contact>, agent: Slot<Agent>) {
+        for agent in self.agents_blocked_by_call(slot, agent) {
             self.begin_other_call(agent);
         }
     }
@@ -381,7 +386,7 @@ impl Centre {
     /// Returns the agents that this conversation would block if it outlived its contact: its own
     /// agent and logged-in agents who share the phone. Empty if no connector would report the end
     /// of the call.
-    pub(super) fn agents_at_phone_of(
+    pub(super) fn agents_blocked_by_call(
         &self,
         slot: Slot<Contact>,
         agent: Slot<Agent>,
@@ -390,10 +395,10 @@ impl Centre {
         let is_carried = contact.channel.medium() == Medium::Voice
             && !contact.asks_outside()
             && self.site_of_connector(&contact.ingress).is_some();
-        if !self.goes_by(4) || !is_carried || !self.has_connector_at_phone(agent) {
+        if !self.supports_level(4) || !is_carried || !self.has_connector_at_phone(agent) {
             return Vec::new();
         }
-        let mut others = self.sharers(agent);
+        let mut others = self.agents_sharing_phone(agent);
         // For later logins, the connector reports the phone's state.
         others.retain(|other| self.agents.get(*other).session.is_some());
         others.sort_by_key(|other| self.agents.get(*other).seq);

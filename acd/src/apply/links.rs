@@ -23,20 +23,20 @@ impl Centre {
             Ok(at) => known[at].until = until,
             Err(at) => {
                 known.insert(at, CutOff { site, until });
-                self.wait_anew_at(from);
+                self.refresh_demand_at_site(from);
             }
         }
     }
 
     /// Clears a site's link failures that are due for a retry. Returns whether there were any.
-    pub(crate) fn try_again(&mut self, slot: Slot<Site>) -> bool {
+    pub(crate) fn retry_failed_links(&mut self, slot: Slot<Site>) -> bool {
         let now = self.clocks.now;
         let is_due = |cut_off: &CutOff| cut_off.until <= now;
         if !self.sites.get(slot).cut_off.iter().any(is_due) {
             return false;
         }
         self.sites.get_mut(slot).cut_off.retain(|cut_off| !is_due(cut_off));
-        self.wait_anew_at(slot);
+        self.refresh_demand_at_site(slot);
         true
     }
 
@@ -53,7 +53,7 @@ impl Centre {
     }
 
     /// Re-evaluates the demand of waiting contacts whose media is at `site`.
-    fn wait_anew_at(&mut self, site: Slot<Site>) {
+    fn refresh_demand_at_site(&mut self, site: Slot<Site>) {
         let waits = |slot: &Slot<Contact>| {
             let contact = self.contacts.get(*slot);
             contact.site == site && contact.stage == Stage::Queued
@@ -61,7 +61,7 @@ impl Centre {
         let mut contacts: Vec<Slot<Contact>> = self.contacts.slots().filter(waits).collect();
         contacts.sort_unstable_by_key(|slot| self.contacts.get(*slot).place());
         for slot in contacts {
-            self.wait_anew(slot);
+            self.refresh_demand(slot);
         }
     }
 }

@@ -24,7 +24,7 @@ impl Centre {
         fewer: bool,
         expected: Option<Revision>,
     ) -> Outcome {
-        self.check_members(node, expected)?;
+        self.check_membership_change(node, expected)?;
         let known = self.nodes.get(&node);
         if known.is_some_and(|known| known.leaving) {
             return Err(Rejection::NodeLeaving { node });
@@ -40,10 +40,10 @@ impl Centre {
             known.role = role;
         }
         if role == NodeRole::Witness {
-            self.lose_node(node);
+            self.on_node_lost(node);
         }
         self.events.push(Event::NodeRoleChanged { node, role });
-        Ok(self.members_revised())
+        Ok(self.bump_membership_revision())
     }
 
     pub(super) fn retire_node(
@@ -52,13 +52,13 @@ impl Centre {
         fewer: bool,
         expected: Option<Revision>,
     ) -> Outcome {
-        self.check_members(node, expected)?;
+        self.check_membership_change(node, expected)?;
         if self.nodes.get(&node).is_some_and(|known| known.leaving) {
             return Ok(Reply::Revised { revision: self.members_revision });
         }
         self.check_voters(fewer, |other| other.id != node && other.role.votes())?;
         self.begin_retirement(node);
-        Ok(self.members_revised())
+        Ok(self.bump_membership_revision())
     }
 
     /// Marks a member as leaving and ends its sessions. The caller raises the membership revision.
@@ -66,12 +66,16 @@ impl Centre {
         if let Some(known) = self.nodes.get_mut(&node) {
             known.leaving = true;
         }
-        self.lose_node(node);
+        self.on_node_lost(node);
         self.events.push(Event::NodeLeaving { node });
     }
 
-    pub(super) fn keep_node(&mut self, node: NodeId, expected: Option<Revision>) -> Outcome {
-        self.check_members(node, expected)?;
+    pub(super) fn cancel_retirement(
+        &mut self,
+        node: NodeId,
+        expected: Option<Revision>,
+    ) -> Outcome {
+        self.check_membership_change(node, expected)?;
         let known = self.nodes.get(&node).filter(|known| known.leaving);
         let Some(known) = known else {
             return Ok(Reply::Revised { revision: self.members_revision });
@@ -85,7 +89,7 @@ impl Centre {
             known.leaving = false;
         }
         self.events.push(Event::NodeRoleChanged { node, role });
-        Ok(self.members_revised())
+        Ok(self.bump_membership_revision())
     }
 
     /// Sets a node's new address. Only the leader can verify the address, when it updates the Raft
@@ -96,7 +100,7 @@ impl Centre {
         address: Address,
         expected: Option<Revision>,
     ) -> Outcome {
-        self.check_members(node, expected)?;
+        self.check_membership_change(node, expected)?;
         if let Some(there) = self.node_at(&address) {
             return match there == node {
                 true => Ok(Reply::Revised { revision: self.members_revision }),
@@ -109,10 +113,14 @@ impl Centre {
             }
             known.moved_to = Some(address);
         }
-        Ok(self.members_revised())
+        Ok(self.bump_membership_revision())
     }
 
-    fn check_members(&self, node: NodeId, expected: Option<Revision>) -> Result<(), Rejection> {
+    fn check_membership_change(
+        &self,
+        node: NodeId,
+        expected: Option<Revision>,
+    ) -> Result<(), Rejection> {
         self.find_node(node)?;
         // Some voters are deliberately offline during a drill.
         if let Some(drill) = self.failing_drill() {
@@ -121,7 +129,7 @@ impl Centre {
         check_revision("members", expected, Some(self.members_revision))
     }
 
-    fn members_revised(&mut self) -> Reply {
+    fn bump_membership_revision(&mut self) -> Reply {
         self.members_revision.0 += 1;
         Reply::Revised { revision: self.members_revision }
     }

@@ -82,7 +82,7 @@ use alloc::{boxed::Box, string::ToString, vec::Vec};
 
 use crate::agent::Agent;
 use crate::centre::{Centre, EntryProgress};
-use crate::codec::quick_read::{Quick, QuickCommand};
+use crate::codec::quick_read::{QuickCommand, QuickSubmission};
 use crate::codec::{self, quick_read};
 use crate::command::{
     ClusterCommand, Command, ConfigCommand, ContactCommand, DutyCommand, Request, Submission,
@@ -136,9 +136,9 @@ impl Centre {
         if self.is_over() {
             return;
         }
-        self.measure_stillness();
-        self.forget_old();
-        self.forget_ended_sessions();
+        self.measure_log_stall();
+        self.prune_expired();
+        self.prune_ended_sessions();
     }
 
     /// Applies one command of the current entry.
@@ -146,15 +146,15 @@ impl Centre {
     /// A command above the cluster's feature level leaves no trace, not even in the audit log,
     /// because older binaries cannot decode it.
     pub fn execute(&mut self, mut submission: Submission, events: &mut Vec<Event>) -> Outcome {
-        self.require_version(submission.command.since())?;
-        if let Some(last) = self.last_answer(&submission.command) {
+        self.require_feature_level(submission.command.since())?;
+        if let Some(last) = self.ended_island_reply(&submission.command) {
             return last;
         }
         let numbers = core::mem::take(&mut submission.numbers);
-        if self.goes_by(crate::rules::LEVEL_5) {
+        if self.supports_level(crate::rules::LEVEL_5) {
             self.entry.numbers = numbers;
         }
-        let outcome = self.conclude(events, |centre| centre.answer(submission));
+        let outcome = self.run_and_settle(events, |centre| centre.answer(submission));
         self.entry.numbers.clear();
         outcome
     }
@@ -174,13 +174,13 @@ impl Centre {
         self.subject = subject;
         match quick {
             Some(quick) if self.is_over() => self.execute(quick.into(), events),
-            Some(quick) => self.conclude(events, |centre| centre.answer_quick(quick)),
-            None => match codec::decode_submission_by(self.version, submission) {
+            Some(quick) => self.run_and_settle(events, |centre| centre.apply_fast_path(quick)),
+            None => match codec::decode_submission_at_level(self.version, submission) {
                 Ok(submission) => self.execute(submission, events),
                 Err(refusal) => {
                     // Report the feature level that a newer command requires.
-                    let later = codec::decode_any_submission(submission);
-                    self.require_version(later.map_or(0, |later| later.command.since()))?;
+                    let later = codec::decode_submission_general(submission);
+                    self.require_feature_level(later.map_or(0, |later| later.command.since()))?;
                     Err(refusal)
                 }
             },
@@ -188,7 +188,7 @@ impl Centre {
     }
 
     /// Runs a command handler, then performs matching, timer updates and drill measurement.
-    fn conclude(
+    fn run_and_settle(
         &mut self,
         events: &mut Vec<Event>,
         answer: impl FnOnce(&mut Self) -> Outcome,
@@ -216,14 +216,17 @@ impl Centre {
 
     /// Expires everything that is past its retention. Called whenever log time advances; removes at
     /// most 110,000 entries at 0.1 µs each.
-    pub(crate) fn forget_old(&mut self) {
+    pub(crate) fn prune_expired(&mut self) {
         self.closed.expire(self.clocks.now);
         self.open_lines.expire(self.clocks.attended());
         self.requests.expire(self.clocks.now, &mut self.digest);
     }
 
     /// Fast path for non-administrative commands that exist at every feature level.
-    fn answer_quick(&mut self, Quick { principal, session, command }: Quick) -> Outcome {
+    fn apply_fast_path(
+        &mut self,
+        QuickSubmission { principal, session, command }: QuickSubmission,
+    ) -> Outcome {
         self.fire_due();
         match command {
             QuickCommand::Contact(command) => {
@@ -234,14 +237,14 @@ impl Centre {
                 if let Some(queue) = queue {
                     self.fire_overdue_queue(queue);
                 }
-                self.require_any(&principal, roles::FOR_CUSTOMERS)?;
+                self.require_any_role(&principal, roles::CUSTOMER_ACTION_ROLES)?;
                 if let Some(queue) = queue {
-                    self.check_limit_of_front_end(&principal, queue)?;
+                    self.check_ingress_scope(&principal, queue)?;
                 }
                 self.contact_command(&principal, None, command)
             }
             QuickCommand::Work(command) => {
-                self.require_any(&principal, roles::FOR_WORK)?;
+                self.require_any_role(&principal, roles::AGENT_ACTION_ROLES)?;
                 self.work_command(&principal, session, command)
             }
         }
@@ -257,25 +260,26 @@ impl Centre {
             self.authorise(&submission.principal, &submission.command)?;
             let Submission { principal, session, age, command, .. } = submission;
             self.entry.late = self.late_event(&command, age);
-            let outcome = self.carry_out(&principal, session, None, command);
+            let outcome = self.dispatch_command(&principal, session, None, command);
             self.entry.late = late_events::LateEvent::default();
             return outcome;
         }
-        self.administer(submission)
+        self.apply_admin_command(submission)
     }
 
     /// Applies an administrative command at most once per request, and audits it regardless of the
     /// outcome.
-    fn administer(&mut self, mut submission: Submission) -> Outcome {
-        submission.request = submission.request.map(|asked| self.as_the_rules_have_it(asked));
+    fn apply_admin_command(&mut self, mut submission: Submission) -> Outcome {
+        submission.request =
+            submission.request.map(|asked| self.strip_unsupported_elevation(asked));
         // A retry may have a different origin, so keep the origin out of the fingerprint.
-        let way = submission.way.take().filter(|_| self.goes_by(trail::SINCE));
+        let way = submission.way.take().filter(|_| self.supports_level(trail::SINCE));
         let fingerprint = self.request_fingerprint(&submission);
         let Submission { principal, session, request, reason, command, .. } = submission;
         let (inverse, kept) = (self.inverse(&command), self.retention.audit);
         let before = self.before(&command);
         let mut outcome = self.authorise(&principal, &command);
-        let has_quotas = self.goes_by(crate::rules::LEVEL_5);
+        let has_quotas = self.supports_level(crate::rules::LEVEL_5);
         let account = has_quotas.then(|| RequestAccount::of(&principal, &command));
         if let (Ok(()), Some(request)) = (&outcome, &request) {
             let now = self.clocks.now;
@@ -288,11 +292,11 @@ impl Centre {
             };
         }
         let outcome = outcome
-            .and_then(|()| self.check_limit(&principal, &command))
+            .and_then(|()| self.check_command_scope(&principal, &command))
             .and_then(|()| self.check_crm(&principal, &command));
         let permitted = outcome.is_ok();
         let outcome = match outcome {
-            Ok(()) => self.carry_out(&principal, session, reason.as_ref(), command.clone()),
+            Ok(()) => self.dispatch_command(&principal, session, reason.as_ref(), command.clone()),
             Err(rejection) => Err(rejection),
         };
         if let (true, Some(request)) = (permitted, request) {
@@ -312,9 +316,9 @@ impl Centre {
             inverse: inverse.filter(|_| outcome.is_ok()).map(Box::new),
             before: before.filter(|_| outcome.is_ok()).map(Box::new),
             way,
-            ..AuditRecord::new(self.clocks.now, principal, without_secrets(command, self.version))
+            ..AuditRecord::new(self.clocks.now, principal, redact_for_audit(command, self.version))
         };
-        if self.goes_by(trail::SINCE) {
+        if self.supports_level(trail::SINCE) {
             self.trail.add(&mut record, kept, self.retention.audit);
         }
         self.events.push(Event::Audit(Box::new(record)));
@@ -325,7 +329,7 @@ impl Centre {
     /// so the first timestamp is used.
     fn request_fingerprint(&self, submission: &Submission) -> u64 {
         let Some(request) = submission.request else { return 0 };
-        let first = self.requests.find(request.id).filter(|_| self.goes_by(3));
+        let first = self.requests.find(request.id).filter(|_| self.supports_level(3));
         let asked = match first.map(|first| first.request.issued_at) {
             Some(issued_at) if issued_at != request.issued_at => {
                 let request = Some(Request { issued_at, ..request });
@@ -336,7 +340,7 @@ impl Centre {
         xxhash_rust::xxh3::xxh3_64(&asked)
     }
 
-    fn carry_out(
+    fn dispatch_command(
         &mut self,
         principal: &PrincipalId,
         session: Option<SessionEpoch>,
@@ -365,7 +369,7 @@ impl Centre {
     }
 
     /// Rejects a command that needs a higher feature level than the cluster's.
-    fn require_version(&self, needs: u32) -> Result<(), Rejection> {
+    fn require_feature_level(&self, needs: u32) -> Result<(), Rejection> {
         match self.version {
             // An uninitialised cluster is at level 1.
             0 if needs > 1 => Err(Rejection::NotInitialised),
@@ -379,14 +383,14 @@ impl Centre {
     /// Returns a principal's roles, including those of its groups while an [IdP
     /// assertion](crate::voucher) is valid.
     pub fn roles_of(&self, principal: &PrincipalId) -> Roles {
-        let held = self.lasting_roles_of(principal);
-        let voucher = self.voucher(principal, self.certificates_now());
+        let held = self.permanent_roles(principal);
+        let voucher = self.voucher(principal, self.certificate_time());
         voucher.map_or(held, |voucher| voucher.roles.iter().fold(held, Roles::with))
     }
 
     /// Returns the manually assigned roles, plus `agent` for agents on the roster and `node` for
     /// members.
-    pub(crate) fn lasting_roles_of(&self, principal: &PrincipalId) -> Roles {
+    pub(crate) fn permanent_roles(&self, principal: &PrincipalId) -> Roles {
         let by_hand = self.principals.by_key(principal.as_str());
         let mut held = by_hand.map_or(Roles::NONE, |p| p.roles);
         if self.agents.find(principal.as_str()).is_some() {
@@ -408,17 +412,27 @@ impl Centre {
                 Some(_) => Err(Rejection::AlreadyInitialised),
             };
         }
-        let outcome = match self.require_any(principal, roles::needed_at(command, self.version)) {
-            Err(Rejection::NotPermitted { .. }) if self.begins_anew(principal, command) => Ok(()),
+        let outcome = match self
+            .require_any_role(principal, roles::needed_at(command, self.version))
+        {
+            Err(Rejection::NotPermitted { .. }) if self.is_recovery_node(principal, command) => {
+                Ok(())
+            }
             // The scope of administrative commands is checked after deduplication.
-            Ok(()) if !roles::is_administration(command) => self.check_limit(principal, command),
+            Ok(()) if !roles::is_administration(command) => {
+                self.check_command_scope(principal, command)
+            }
             outcome => outcome,
         };
-        outcome.and_then(|()| self.check_island(command))
+        outcome.and_then(|()| self.check_island_command(command))
     }
 
     /// Rejects a principal that is revoked or holds none of the `needed` roles.
-    fn require_any(&mut self, principal: &PrincipalId, needed: Roles) -> Result<(), Rejection> {
+    fn require_any_role(
+        &mut self,
+        principal: &PrincipalId,
+        needed: Roles,
+    ) -> Result<(), Rejection> {
         if self.cluster.is_none() {
             return Err(Rejection::NotInitialised);
         }
@@ -433,7 +447,7 @@ impl Centre {
                 self.asker.map_or(Roles::NONE, |asker| self.principals.get(asker).roles)
             }
         };
-        if held.any_of(needed) || self.holds_any(principal, needed) {
+        if held.any_of(needed) || self.has_any_role(principal, needed) {
             return Ok(());
         }
         Err(Rejection::NotPermitted { principal: principal.as_str().into(), needed })
@@ -450,14 +464,14 @@ impl Centre {
 
     /// Returns whether a principal holds any of the `needed` roles, checking only the sources that
     /// could grant them.
-    pub(crate) fn holds_any(&self, principal: &PrincipalId, needed: Roles) -> bool {
+    pub(crate) fn has_any_role(&self, principal: &PrincipalId, needed: Roles) -> bool {
         let by_hand = self.by_hand(principal);
         if by_hand.is_some_and(|p| p.roles.any_of(needed)) {
             return true;
         }
         let follows = needed.any_of(Roles::of(&[Role::Agent, Role::Node]))
-            && self.lasting_roles_of(principal).any_of(needed);
-        let now = self.certificates_now();
+            && self.permanent_roles(principal).any_of(needed);
+        let now = self.certificate_time();
         follows || self.voucher(principal, now).is_some_and(|word| word.roles.any_of(needed))
     }
 
@@ -467,7 +481,8 @@ impl Centre {
         principal: &PrincipalId,
         owner: &str,
     ) -> Result<(), Rejection> {
-        if principal.as_str() == owner || self.holds_any(principal, Roles::of(&[Role::Gateway])) {
+        if principal.as_str() == owner || self.has_any_role(principal, Roles::of(&[Role::Gateway]))
+        {
             return Ok(());
         }
         Err(Rejection::NotYours { principal: principal.as_str().into(), owner: owner.into() })
@@ -505,8 +520,8 @@ impl Centre {
 
     // -- Events -----------------------------------------------------------------------------------
 
-    pub(crate) fn tell_contact(&mut self, contact: Slot<Contact>, what: ContactEvent) {
-        if self.goes_by(3)
+    pub(crate) fn emit_contact_event(&mut self, contact: Slot<Contact>, what: ContactEvent) {
+        if self.supports_level(3)
             && let Some(happened) = Happened::of(&what)
         {
             let first = match &what {
@@ -515,20 +530,20 @@ impl Centre {
                 }
                 _ => None,
             };
-            self.note_way(contact, first, happened);
+            self.append_history(contact, first, happened);
         }
         let contact = self.contacts.get(contact).id.clone();
         self.events.push(Event::Contact { contact, what });
     }
 
-    pub(crate) fn tell_agent(&mut self, agent: Slot<Agent>, what: AgentEvent) {
+    pub(crate) fn emit_agent_event(&mut self, agent: Slot<Agent>, what: AgentEvent) {
         let id = self.agents.get(agent).id().clone();
         self.events.push(Event::Agent { agent: id, what: what.clone() });
-        self.note_state(agent, &what);
+        self.record_agent_state(agent, &what);
     }
 
     /// Returns the attended time `duration` from now.
-    pub(crate) fn attended_in(&self, duration: Millis) -> crate::time::AttendedTime {
+    pub(crate) fn attended_time_after(&self, duration: Millis) -> crate::time::AttendedTime {
         self.clocks.attended().plus(duration)
     }
 }
@@ -542,7 +557,7 @@ pub(crate) fn unknown(kind: &'static str, id: &str) -> Rejection {
 ///
 /// The audit log can prove the erasure of a known customer, but omits the key that would allow
 /// guessing names. It also omits password hashes and webhook secrets, and redacts webhook URLs.
-fn without_secrets(mut command: Command, rules: u32) -> Command {
+fn redact_for_audit(mut command: Command, rules: u32) -> Command {
     match &mut command {
         Command::Cluster(ClusterCommand::Erase { key, contacts, .. }) => {
             *key = 0;

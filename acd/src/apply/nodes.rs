@@ -42,10 +42,10 @@ impl Centre {
     pub(crate) fn remove_node(&mut self, node: NodeId) -> Outcome {
         self.find_node(node)?;
         // The retirement may have been cancelled since the leader proposed the removal.
-        if self.goes_by(2) && self.nodes.get(&node).is_some_and(|known| !known.leaving) {
+        if self.supports_level(2) && self.nodes.get(&node).is_some_and(|known| !known.leaving) {
             return Err(Rejection::NodeStays { node });
         }
-        self.lose_node(node);
+        self.on_node_lost(node);
         self.nodes.remove(&node);
         self.members_revision.0 += 1;
         self.events.push(Event::NodeRemoved { node });
@@ -73,24 +73,24 @@ impl Centre {
     }
 
     /// Handles the loss of a node's sessions and streams.
-    pub(crate) fn lose_node(&mut self, node: NodeId) {
+    pub(crate) fn on_node_lost(&mut self, node: NodeId) {
         self.events.push(Event::NodeLost { node });
-        self.lose_sessions(|agent| agent.live_session().is_some_and(|s| s.node == node));
-        self.lose_streams(node);
+        self.mark_sessions_lost(|agent| agent.live_session().is_some_and(|s| s.node == node));
+        self.mark_streams_lost(node);
     }
 
     /// Marks the sessions of the agents matching `which` as lost, in agent sequence order.
-    pub(crate) fn lose_sessions(&mut self, which: impl Fn(&Agent) -> bool) {
+    pub(crate) fn mark_sessions_lost(&mut self, which: impl Fn(&Agent) -> bool) {
         let mut agents: Vec<Slot<Agent>> = self.agents.slots().collect();
         agents.retain(|slot| which(self.agents.get(*slot)));
         agents.sort_unstable_by_key(|slot| self.agents.get(*slot).seq);
         for agent in agents {
-            self.lose_session(agent);
+            self.on_session_lost(agent);
         }
     }
 
     /// Marks all ingress streams to `node` as lost.
-    pub(crate) fn lose_streams(&mut self, node: NodeId) {
+    pub(crate) fn mark_streams_lost(&mut self, node: NodeId) {
         let attached: Vec<_> = self
             .ingresses
             .iter()
@@ -98,7 +98,7 @@ impl Centre {
             .map(|(i, _)| i.clone())
             .collect();
         for ingress in attached {
-            self.lose_stream(&ingress, node);
+            self.on_stream_lost(&ingress, node);
         }
     }
 }

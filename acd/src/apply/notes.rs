@@ -20,10 +20,10 @@ impl Centre {
         token: OfferToken,
         notes: Notes,
     ) -> Result<(), Rejection> {
-        let Some(slot) = self.offered_by(id, token) else {
+        let Some(slot) = self.contact_for_token(id, token) else {
             // Keep nothing about an erased customer.
             if let Some(notes) = notes.written().filter(|_| !self.erasures.has_contact(id)) {
-                self.tell_notes(id, notes);
+                self.emit_notes(id, notes);
             }
             return Ok(());
         };
@@ -43,12 +43,12 @@ impl Centre {
             // Events outlive the contact.
             let told = if details.erased.is_some() { Notes::default() } else { all };
             self.contacts.get_mut(slot).details = Some(Box::new(details));
-            self.tell_notes(id, told);
+            self.emit_notes(id, told);
         }
         Ok(())
     }
 
-    fn tell_notes(&mut self, id: &ContactId, notes: Notes) {
+    fn emit_notes(&mut self, id: &ContactId, notes: Notes) {
         let what = ContactEvent::NotesSet { notes };
         self.events.push(Event::Contact { contact: id.clone(), what });
     }

@@ -31,7 +31,7 @@ impl Centre {
         &'a self,
         submission: &'a Submission,
     ) -> Option<(&'a NumberPlan, Vec<(&'a str, NumberSource)>)> {
-        if !self.goes_by(rules::LEVEL_5) {
+        if !self.supports_level(rules::LEVEL_5) {
             return None;
         }
         let slot = |site: &SiteId| self.sites.find(site.as_str());
@@ -56,15 +56,15 @@ impl Centre {
             }
             _ => return None,
         };
-        let plan = self.numbers_at(site)?;
+        let plan = self.number_plan_at(site)?;
         let dialled = number.map(|number| (number.as_str(), NumberSource::Telephone));
         let attributes =
-            contact.into_iter().flat_map(|(channel, all)| self.numbers_in(channel, all));
+            contact.into_iter().flat_map(|(channel, all)| self.candidate_numbers(channel, all));
         Some((plan, dialled.into_iter().chain(attributes).collect()))
     }
 
     /// The attribute values that may be a customer's number.
-    fn numbers_in<'a>(
+    fn candidate_numbers<'a>(
         &'a self,
         channel: Channel,
         attributes: &'a Attributes,
@@ -82,7 +82,7 @@ impl Centre {
     }
 
     /// The numbering plan of a site, or else that of the settings.
-    pub(super) fn numbers_at(&self, site: Option<Slot<Site>>) -> Option<&NumberPlan> {
+    pub(super) fn number_plan_at(&self, site: Option<Slot<Site>>) -> Option<&NumberPlan> {
         let own = site.and_then(|site| self.sites.get(site).options.numbers.as_ref());
         own.or(self.settings_options.numbers.as_ref())
     }
@@ -96,19 +96,19 @@ impl Centre {
     }
 
     /// Completes a number that is dialled or shown at a site.
-    pub(crate) fn number_in_full(
+    pub(crate) fn normalise_site_number(
         &self,
         site: Option<Slot<Site>>,
         number: PhoneNumber,
     ) -> PhoneNumber {
         let full =
-            self.numbers_at(site).and_then(|plan| self.complete_number(plan, number.as_str()));
+            self.number_plan_at(site).and_then(|plan| self.complete_number(plan, number.as_str()));
         full.and_then(|full| PhoneNumber::new(&full).ok()).unwrap_or(number)
     }
 
     /// Completes the numbers in a new contact's attributes, so that every spelling names the same customer.
     pub(super) fn complete_numbers(&self, contact: &mut Contact) {
-        let Some(plan) = self.numbers_at(Some(contact.site)) else { return };
+        let Some(plan) = self.number_plan_at(Some(contact.site)) else { return };
         let address = number_attribute(contact.channel);
         let is_number = |name: &str| name == address || name == "callback";
         let complete = |written: &str| self.complete_number(plan, written);

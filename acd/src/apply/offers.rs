@@ -9,14 +9,14 @@ use crate::contact::{Contact, Engagement, PastOffer, Stage};
 use crate::event::{AgentEvent, ContactEvent, NotReadyReason, OfferEnd};
 use crate::ids::OfferToken;
 use crate::limits;
-use crate::matching::{Choice, SiteMemory};
+use crate::matching::{Choice, SiteSelectionState};
 use crate::report::AgentTime;
 use crate::table::Slot;
 use crate::time::Millis;
 
 /// The properties of a missed offer (RONA) that determine its effect on the agent.
 #[derive(Clone, Copy)]
-pub(crate) struct Unanswered {
+pub(crate) struct MissedOffer {
     medium: Medium,
     /// Whether the agent stays available for the next call.
     ring_again: bool,
@@ -31,8 +31,10 @@ impl Centre {
         let (queue_slot, medium) = (contact.queue, contact.channel.medium());
         match site_memory {
             None => {}
-            Some(SiteMemory::Credits(credits)) => self.queues.get_mut(queue_slot).credits = credits,
-            Some(SiteMemory::Current(site)) => {
+            Some(SiteSelectionState::Credits(credits)) => {
+                self.queues.get_mut(queue_slot).credits = credits
+            }
+            Some(SiteSelectionState::Current(site)) => {
                 self.queues.get_mut(queue_slot).current_site = Some(site);
             }
         }
@@ -51,14 +53,14 @@ impl Centre {
         let site_id = at_site.id().clone();
 
         let config = &self.queues.get(queue_slot).config;
-        let deadline = self.attended_in(config.offer_timeout);
+        let deadline = self.attended_time_after(config.offer_timeout);
         let (queue, auto_answer) = (config.id.clone(), config.auto_answer);
         let with = Engagement { token, agent, site, offered: self.clocks.now, reason };
         self.contacts.get_mut(slot).stage = Stage::Offered { with, deadline };
         let (agent, site) = (agent_id, site_id);
         let what =
             ContactEvent::Offered { token, agent, site, queue, deadline, auto_answer, reason };
-        self.tell_contact(slot, what);
+        self.emit_contact_event(slot, what);
         self.ring(slot, with, true);
     }
 
@@ -99,7 +101,7 @@ impl Centre {
         contact.stage = Stage::Queued;
         let queue = contact.queue;
         let agent_id = self.agents.get(agent).id().clone();
-        self.tell_contact(slot, ContactEvent::OfferEnded { token, agent: agent_id, end });
+        self.emit_contact_event(slot, ContactEvent::OfferEnded { token, agent: agent_id, end });
         let now = self.clocks.now;
         let is_customer = self.is_customer(slot);
         let settings = &self.settings;
@@ -118,7 +120,7 @@ impl Centre {
             _ => {}
         }
         self.release(slot, with);
-        self.leaves_line(slot);
+        self.on_customer_disconnected(slot);
     }
 
     /// Removes a contact from an agent's work.
@@ -131,11 +133,11 @@ impl Centre {
         agent.load[medium.index()] -= 1;
         self.sites.get_mut(with.site).engaged -= 1;
         self.to_finish.push(with.site);
-        self.has_less(with.agent);
+        self.on_contact_released(with.agent);
     }
 
     /// Updates an agent's idle order and pending state after a contact is released.
-    pub(crate) fn has_less(&mut self, slot: Slot<Agent>) {
+    pub(crate) fn on_contact_released(&mut self, slot: Slot<Agent>) {
         self.become_idle(slot);
         let agent = self.agents.get(slot);
         if !agent.is_busy()
@@ -147,17 +149,17 @@ impl Centre {
     }
 
     /// Returns the RONA properties of this contact.
-    pub(crate) fn unanswered(&self, slot: Slot<Contact>) -> Unanswered {
+    pub(crate) fn unanswered(&self, slot: Slot<Contact>) -> MissedOffer {
         let contact = self.contacts.get(slot);
         let medium = contact.channel.medium();
         let of_queue = &self.queues.get(contact.queue).options;
-        Unanswered { medium, ring_again: medium == Medium::Voice && of_queue.ring_again }
+        MissedOffer { medium, ring_again: medium == Medium::Voice && of_queue.ring_again }
     }
 
     /// Applies RONA. A missed call makes the agent not ready unless the queue sets `ring_again`;
     /// for any other medium, only that medium is closed.
-    pub(crate) fn punish_ringing(&mut self, slot: Slot<Agent>, left: Unanswered) {
-        let Unanswered { medium, ring_again } = left;
+    pub(crate) fn apply_rona(&mut self, slot: Slot<Agent>, left: MissedOffer) {
+        let MissedOffer { medium, ring_again } = left;
         if ring_again {
             return;
         }
@@ -167,7 +169,7 @@ impl Centre {
                 return; // Already closed by an earlier miss.
             }
             self.agents.get_mut(slot).closed_media = closed.with(medium);
-            self.tell_agent(slot, AgentEvent::MediumClosed { medium });
+            self.emit_agent_event(slot, AgentEvent::MediumClosed { medium });
             self.touch(slot);
             return;
         }
@@ -176,8 +178,10 @@ impl Centre {
             use NotReadyReason::{OtherCall, Said, Supervisor};
             matches!(reason, Said(_) | Supervisor(_) | OtherCall)
         };
-        if !(self.goes_by(4) && self.away_for(slot).into_iter().flatten().any(stays)) {
-            self.ask_not_ready(slot, NotReadyReason::Rona);
+        if !(self.supports_level(4)
+            && self.not_ready_reasons(slot).into_iter().flatten().any(stays))
+        {
+            self.request_not_ready(slot, NotReadyReason::Rona);
         }
     }
 
@@ -200,14 +204,14 @@ impl Centre {
             self.agents.get_mut(slot).activity_since = now;
         }
         let is_at_work = self.is_at_work(self.agents.get(slot));
-        let is_tallied = self.goes_by(3);
+        let is_tallied = self.supports_level(3);
         let agent = self.agents.get_mut(slot);
         let (handling, available) = agent.spent(now);
         let at_work = if is_at_work { now.since(agent.activity_since) } else { Millis::ZERO };
         agent.activity_since = now;
         if (handling, available, at_work) != (Millis::ZERO, Millis::ZERO, Millis::ZERO) {
             agent.metrics.count(now, &self.settings, |c| {
-                c.spend(handling, available);
+                c.add_agent_time(handling, available);
                 c.work(at_work);
             });
         }

@@ -15,7 +15,7 @@ use crate::config::{PhoneNumber, Priority, Requirements};
 use crate::contact::{Contact, Engagement};
 use crate::digest::Digest;
 use crate::ids::{AgentId, ContactId, PrincipalId, QueueId, SessionEpoch, SiteId};
-use crate::matching::{Choice, View, named, view};
+use crate::matching::{Choice, MatchView, named, view};
 use crate::metrics::OutgoingCounters;
 use crate::queue::Queue;
 use crate::record::Outcome as Ending;
@@ -28,7 +28,7 @@ use super::enqueue::NewContact;
 use super::outside_consultations::CALLED;
 
 /// An agent's request to call a customer.
-pub(crate) struct Calling {
+pub(crate) struct OutboundCallRequest {
     pub(crate) agent: AgentId,
     pub(crate) epoch: Option<SessionEpoch>,
     pub(crate) contact: ContactId,
@@ -37,7 +37,7 @@ pub(crate) struct Calling {
     pub(crate) attributes: Attributes,
 }
 
-impl Calling {
+impl OutboundCallRequest {
     /// Computes the fingerprint that distinguishes a retry from a different call with the same id.
     fn fingerprint(&self) -> u64 {
         let mut out = Digest::default();
@@ -48,13 +48,17 @@ impl Calling {
 }
 
 impl Centre {
-    pub(crate) fn call_customer(&mut self, principal: &PrincipalId, asked: Calling) -> Outcome {
+    pub(crate) fn call_customer(
+        &mut self,
+        principal: &PrincipalId,
+        asked: OutboundCallRequest,
+    ) -> Outcome {
         self.check_owner(principal, asked.agent.as_str())?;
         let fingerprint = asked.fingerprint();
-        if let Some(repeat) = self.repeated_enqueue(&asked.contact, fingerprint)? {
+        if let Some(repeat) = self.enqueue_retry_reply(&asked.contact, fingerprint)? {
             return Ok(repeat);
         }
-        let Calling { agent, epoch, contact: id, queue, number, attributes } = asked;
+        let OutboundCallRequest { agent, epoch, contact: id, queue, number, attributes } = asked;
         let slot = match epoch {
             Some(epoch) => self.live_session_of(&agent, epoch)?,
             None => self.logged_in(&agent)?,
@@ -64,11 +68,11 @@ impl Centre {
         if !config.channels.contains(Channel::Voice) {
             return Err(Rejection::ChannelNotTaken { queue: config.id.as_str().into() });
         }
-        let site = self.room_for_call(slot)?;
+        let site = self.check_agent_can_call(slot)?;
         let ingress = self.connector_at(self.sites.get(site).id().as_str(), principal)?;
-        let number = self.number_in_full(Some(site), number);
-        self.check_line_to(&number)?;
-        self.check_room_for_contact()?;
+        let number = self.normalise_site_number(Some(site), number);
+        self.check_customer_free(&number)?;
+        self.check_contact_limit()?;
         let attributes = attributes.behind(CALLED, number.as_str())?;
         // Leave room for a second copy of the number in case the call becomes a callback.
         attributes.behind("callback", number.as_str())?;
@@ -87,7 +91,7 @@ impl Centre {
         };
         let (contact, reply) = self.create_contact(new);
         self.count_outgoing(queue, slot, OutgoingCounters::call);
-        self.comes_on_line(contact);
+        self.on_customer_connected(contact);
         let reason = named(slot, contact, view!(self));
         self.offer(contact, Choice { agent: slot, reason, site_memory: None });
         if let Some(with) = self.contacts.get(contact).stage.engagement() {
@@ -100,7 +104,10 @@ impl Centre {
 
     /// Checks that an agent, ready or not, can take a call now. Returns the site whose connector
     /// rings the agent's phone.
-    fn room_for_call(&self, slot: Slot<Agent>) -> Result<Slot<crate::site::Site>, Rejection> {
+    fn check_agent_can_call(
+        &self,
+        slot: Slot<Agent>,
+    ) -> Result<Slot<crate::site::Site>, Rejection> {
         let agent = self.agents.get(slot);
         let works_at = self.agents.get(slot).live_session().map(|session| session.site);
         let Some(works_at) = works_at else {
@@ -158,7 +165,7 @@ impl Centre {
     }
 
     /// Closes a failed outbound call without retrying it.
-    pub(crate) fn end_call(
+    pub(crate) fn close_failed_outbound(
         &mut self,
         slot: Slot<Contact>,
         with: Engagement,
@@ -174,7 +181,7 @@ impl Centre {
                 _ => Ending::Unreached,
             },
         );
-        self.blame_agent(with.agent, unanswered, why);
+        self.suspend_agent_offers(with.agent, unanswered, why);
     }
 
     pub(crate) fn count_outgoing(

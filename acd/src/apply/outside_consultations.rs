@@ -12,7 +12,7 @@ use crate::config::{PhoneNumber, Requirements};
 use crate::contact::{Contact, Engagement};
 use crate::event::{ContactEvent, OfferEnd};
 use crate::ids::ContactId;
-use crate::matching::{Choice, View, named, view};
+use crate::matching::{Choice, MatchView, named, view};
 use crate::record::Outcome as Ending;
 use crate::rejection::Rejection;
 use crate::table::Slot;
@@ -24,7 +24,7 @@ pub(super) const CALLED: &str = "to";
 impl Centre {
     /// Starts a consultation with an external number. The caller has done the checks common to all
     /// consultations.
-    pub(crate) fn ask_outside(
+    pub(crate) fn consult_external(
         &mut self,
         slot: Slot<Contact>,
         with: Engagement,
@@ -34,17 +34,17 @@ impl Centre {
     ) -> Outcome {
         let contact = self.contacts.get(slot);
         if contact.channel.medium() != Medium::Voice || contact.consult_of().is_some() {
-            return Err(self.is_no_customers_call(slot));
+            return Err(self.not_customer_call_rejection(slot));
         }
         let agent = self.agents.get(with.agent);
         if agent.live_session().is_none() {
             return Err(Rejection::StaleSession { agent: agent.id().as_str().into() });
         }
-        if self.is_gone(&contact.ingress) {
+        if self.is_ingress_detached(&contact.ingress) {
             let site = self.sites.get(contact.site).id().as_str().into();
             return Err(Rejection::NoConnector { site });
         }
-        self.check_room_for_contact()?;
+        self.check_contact_limit()?;
         let new = NewContact {
             id: consult.clone(),
             channel: Channel::Outgoing,
@@ -59,7 +59,7 @@ impl Centre {
             consult_of: Some(contact.id.clone()),
         };
         self.contacts.get_mut(slot).details_mut().consults.push(consult.clone());
-        self.tell_contact(slot, ContactEvent::ConsultStarted { consult });
+        self.emit_contact_event(slot, ContactEvent::ConsultStarted { consult });
         let (second, reply) = self.create_contact(new);
         let reason = named(with.agent, second, view!(self));
         self.offer(second, Choice { agent: with.agent, reason, site_memory: None });
@@ -72,37 +72,37 @@ impl Centre {
     }
 
     /// Returns the rejection for an operation that requires a customer's voice call.
-    pub(crate) fn is_no_customers_call(&self, slot: Slot<Contact>) -> Rejection {
+    pub(crate) fn not_customer_call_rejection(&self, slot: Slot<Contact>) -> Rejection {
         let contact = self.contacts.get(slot).id.clone();
         Rejection::WrongState { contact, state: "no customer's call" }
     }
 
     /// Transfers the customer to the external party in the conference, if any, when the agent
     /// leaves.
-    pub(crate) fn leave_to_outsider(&mut self, slot: Slot<Contact>, with: Engagement) {
+    pub(crate) fn transfer_to_external_party(&mut self, slot: Slot<Contact>, with: Engagement) {
         let asked = self.in_conference(slot).find_map(|second| {
             let second = self.contacts.get(second);
             second.attributes.value(CALLED).filter(|_| second.asks_outside())
         });
         if let Some(number) = asked.and_then(|number| PhoneNumber::new(&number).ok()) {
-            self.note_passed_out(slot, with, number);
+            self.record_external_transfer(slot, with, number);
         }
     }
 
     /// Ends a contact's external consultations because the consulting agent no longer has the
     /// customer.
-    pub(crate) fn end_questions_outside(&mut self, slot: Slot<Contact>) {
+    pub(crate) fn end_external_consultations(&mut self, slot: Slot<Contact>) {
         for consult in self.contacts.get(slot).consults().to_vec() {
             if let Some(second) = self.contacts.find(consult.as_str())
                 && self.contacts.get(second).asks_outside()
             {
-                self.end_question(second);
+                self.cancel_consultation(second);
             }
         }
     }
 
     /// Withdraws an unanswered consultation, or ends an external one.
-    pub(crate) fn end_question(&mut self, second: Slot<Contact>) {
+    pub(crate) fn cancel_consultation(&mut self, second: Slot<Contact>) {
         let question = self.contacts.get(second);
         if !question.stage.is_live() {
             self.close_before_answer(second, Ending::ConsultOver, OfferEnd::Withdrawn);

@@ -27,11 +27,11 @@ impl Centre {
         if !key.is_invitation() {
             return Err(of_another_kind());
         }
-        self.check_may_come_in(&principal)?;
-        if self.goes_by(4) && self.lasting_roles_of(&principal).any_of(OF_MACHINES) {
+        self.check_principal_active(&principal)?;
+        if self.supports_level(4) && self.permanent_roles(&principal).any_of(OF_MACHINES) {
             return Err(Rejection::InvalidConfig { what: "programs have keys, not passwords" });
         }
-        let now = self.certificates_now();
+        let now = self.certificate_time();
         if expires <= now {
             let (value, min, max) = (expires.0, now.0.saturating_add(1), limits::STAMP_MAX);
             return Err(Rejection::OutOfRange { what: "end of an invitation", value, min, max });
@@ -60,7 +60,7 @@ impl Centre {
     ) -> Outcome {
         // The hash is absent only in audit entries.
         let hash = hash.ok_or_else(of_another_kind)?;
-        let invitation = self.invitation(key, self.certificates_now());
+        let invitation = self.invitation(key, self.certificate_time());
         let invitation = invitation.filter(|known| known.principal == *principal && !known.used);
         let invitation = invitation.cloned().ok_or_else(|| unknown("invitation", key.as_str()))?;
         let is_first = self.passwords.by_key(principal.as_str()).is_none();

@@ -77,7 +77,7 @@ impl Centre {
         }
         let Some(phone) = agent.rings().cloned() else { return };
         let (token, agent) = (with.token, agent.id().clone());
-        self.tell_contact(slot, ContactEvent::Ring { token, agent, phone, answers });
+        self.emit_contact_event(slot, ContactEvent::Ring { token, agent, phone, answers });
     }
 
     // -- Non-ACD calls ----------------------------------------------------------------------------
@@ -89,7 +89,7 @@ impl Centre {
         let is_ready =
             matches!(agent.presence, Presence::Ready | Presence::Unreachable { before: None, .. });
         if is_ready && agent.pending.is_none() {
-            self.ask_not_ready(slot, NotReadyReason::OtherCall);
+            self.request_not_ready(slot, NotReadyReason::OtherCall);
         }
     }
 
@@ -119,12 +119,12 @@ impl Centre {
     }
 
     /// Returns whether a non-ACD call is the agent's current or pending not-ready reason.
-    pub(crate) fn is_kept_by_call(&self, slot: Slot<Agent>) -> bool {
-        self.away_for(slot).contains(&Some(&NotReadyReason::OtherCall))
+    pub(crate) fn has_other_call_reason(&self, slot: Slot<Agent>) -> bool {
+        self.not_ready_reasons(slot).contains(&Some(&NotReadyReason::OtherCall))
     }
 
     /// Returns an agent's current and pending not-ready reasons.
-    pub(crate) fn away_for(&self, slot: Slot<Agent>) -> [Option<&NotReadyReason>; 2] {
+    pub(crate) fn not_ready_reasons(&self, slot: Slot<Agent>) -> [Option<&NotReadyReason>; 2] {
         let agent = self.agents.get(slot);
         let now = match &agent.presence {
             Presence::NotReady(reason) => Some(reason),
@@ -140,7 +140,7 @@ impl Centre {
     /// report the end of the call, so the agent's own status applies.
     pub(crate) fn is_on_other_call(&self, slot: Slot<Agent>) -> bool {
         let agent = self.agents.get(slot);
-        if self.goes_by(4) && agent.rings().is_some_and(Phone::is_outside) {
+        if self.supports_level(4) && agent.rings().is_some_and(Phone::is_outside) {
             return false;
         }
         let works_at = || agent.session.map(|session| self.sites.get(session.site).id());
@@ -169,9 +169,9 @@ impl Centre {
         if !matches!(self.contacts.get(slot).stage, Stage::Connected { .. } | Stage::Held { .. }) {
             return Err(self.wrong_state(slot));
         }
-        self.check_free(&phone)?;
+        self.check_phone_free(&phone)?;
         let principal = principal.clone();
-        self.tell_contact(slot, ContactEvent::Overheard { principal, phone, how });
+        self.emit_contact_event(slot, ContactEvent::Overheard { principal, phone, how });
         Ok(Reply::Done)
     }
 
@@ -193,7 +193,7 @@ impl Centre {
         let phone = self.find_phone(phone)?;
         let site = recording.as_str().split(':').next().unwrap_or_default();
         let ingress = self.connector_at(site, principal)?;
-        self.check_free(&phone)?;
+        self.check_phone_free(&phone)?;
         let principal = principal.clone();
         let what = ContactEvent::RecordingPlayed { ingress, principal, phone, recording };
         self.events.push(Event::Contact { contact, what });
@@ -201,7 +201,7 @@ impl Centre {
     }
 
     /// Notifies a listener of whether their phone is ringing. Changes no state.
-    pub(crate) fn listener_called(
+    pub(crate) fn notify_listener(
         &mut self,
         contact: ContactId,
         phone: Phone,

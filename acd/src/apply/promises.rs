@@ -29,24 +29,24 @@ impl Centre {
         number: Option<PhoneNumber>,
     ) -> Outcome {
         let contact = self.contacts.get(slot);
-        let fingerprint = promise_fingerprint(&contact.id, at, number.as_ref());
-        if let Some(repeat) = self.repeated_enqueue(&callback, fingerprint)? {
+        let fingerprint = callback_fingerprint(&contact.id, at, number.as_ref());
+        if let Some(repeat) = self.enqueue_retry_reply(&callback, fingerprint)? {
             return Ok(repeat);
         }
         if contact.channel.medium() != Medium::Voice || contact.consult_of().is_some() {
-            return Err(self.is_no_customers_call(slot));
+            return Err(self.not_customer_call_rejection(slot));
         }
         let config = &self.queues.get(contact.queue).config;
         if !config.channels.contains(Channel::Callback) {
             return Err(Rejection::ChannelNotTaken { queue: config.id.as_str().into() });
         }
         let (head_start, wait) = (config.head_start(contact.priority), config.preferred_wait);
-        let later = self.time_of_callback(Some(at))?;
+        let later = self.checked_callback_time(Some(at))?;
         // The queue is closed at that time, so the customer would wait in vain.
-        if self.goes_by(4) && later.is_some_and(|at| self.opens(contact.queue, at) > at) {
+        if self.supports_level(4) && later.is_some_and(|at| self.opens(contact.queue, at) > at) {
             return Err(self.is_closed(contact.queue));
         }
-        self.check_room_for_contact()?;
+        self.check_contact_limit()?;
         let number = match (&number, contact.channel) {
             (Some(number), _) => Some(String::from(number.as_str())),
             // A callback reads its number from a different attribute.
@@ -78,7 +78,7 @@ impl Centre {
         promise.callback_mut().had_called = true;
         // The callback copies the customer's data, so it inherits any erasure.
         promise.details_mut().erased = erased;
-        self.prefer(promised, agent, later.unwrap_or(self.clocks.now).plus(wait));
+        self.set_preferred_agent(promised, agent, later.unwrap_or(self.clocks.now).plus(wait));
         match later {
             Some(until) => self.schedule(promised, until),
             None => self.wait_or_strand(promised),
@@ -89,7 +89,7 @@ impl Centre {
 
 /// Computes the fingerprint that distinguishes a retried callback request from a different contact
 /// with the same id.
-pub(super) fn promise_fingerprint(
+pub(super) fn callback_fingerprint(
     contact: &ContactId,
     at: LogTime,
     number: Option<&PhoneNumber>,

@@ -17,7 +17,7 @@ use crate::table::Slot;
 
 /// The feature level that introduced recovery, and the minimum level afterwards. See
 /// `Command::since` for the reason.
-const RULES_OF_RECOVERY: u32 = 2;
+const RECOVERY_FEATURE_LEVEL: u32 = 2;
 
 impl Centre {
     /// Returns the id for the first node of a restored cluster. It was not assigned before the
@@ -67,7 +67,7 @@ impl Centre {
     /// Returns whether `principal` is the new first node of a recovery, which is not yet a member.
     ///
     /// Only the cluster's CA issues node certificates, and never for an unassigned id.
-    pub(super) fn begins_anew(&self, principal: &PrincipalId, command: &Command) -> bool {
+    pub(super) fn is_recovery_node(&self, principal: &PrincipalId, command: &Command) -> bool {
         match command {
             Command::Cluster(ClusterCommand::Recovered { node, .. }) => {
                 *node == self.node_to_begin_with()
@@ -78,7 +78,7 @@ impl Centre {
         }
     }
 
-    pub(super) fn recovered(
+    pub(super) fn apply_recovery(
         &mut self,
         epoch: u64,
         node: NodeId,
@@ -86,7 +86,7 @@ impl Centre {
         home: NodeHome,
         new_authority: bool,
     ) -> Outcome {
-        self.require_first()?;
+        self.require_first_in_entry()?;
         if self.epoch() == epoch {
             return Ok(Reply::Revised { revision: self.members_revision });
         }
@@ -94,7 +94,7 @@ impl Centre {
         if !is_member && node != self.node_to_begin_with() {
             return Err(unknown("node", &alloc::format!("{}", node.0)));
         }
-        let known = match self.goes_by(4) {
+        let known = match self.supports_level(4) {
             true => Seq(self.last_seq.0.saturating_sub(NUMBERS_LEFT_OUT)),
             false => Seq(0),
         };
@@ -107,7 +107,7 @@ impl Centre {
         // All connections are gone, including this node's, since it was down too.
         let present: Vec<NodeId> = self.nodes.keys().copied().collect();
         for other in present {
-            self.lose_node(other);
+            self.on_node_lost(other);
             if other != node {
                 self.nodes.remove(&other);
                 self.events.push(Event::NodeRemoved { node: other });
@@ -149,9 +149,9 @@ impl Centre {
         self.last_node = self.last_node.saturating_add(NODES_LEFT_OUT).max(node.0);
         self.members_revision.0 += 1;
         self.recovery = Some(Recovery { epoch, at: now, known });
-        if self.version < RULES_OF_RECOVERY {
-            self.version = RULES_OF_RECOVERY;
-            self.events.push(Event::VersionRaised { to: RULES_OF_RECOVERY });
+        if self.version < RECOVERY_FEATURE_LEVEL {
+            self.version = RECOVERY_FEATURE_LEVEL;
+            self.events.push(Event::VersionRaised { to: RECOVERY_FEATURE_LEVEL });
         }
         Ok(Reply::Revised { revision: self.members_revision })
     }

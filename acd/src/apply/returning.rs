@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 
 use crate::centre::Centre;
 use crate::contact::Stage;
-use crate::matching::{View, view};
+use crate::matching::{MatchView, view};
 use crate::site::Site;
 use crate::table::Slot;
 

@@ -3,7 +3,7 @@
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
-use super::configure::{check_revision, check_room};
+use super::configure::{check_revision, check_table_capacity};
 use super::{Outcome, unknown};
 use crate::agent::{Agent, Presence, TemporaryMove};
 use crate::centre::Centre;
@@ -50,7 +50,7 @@ impl Centre {
             }
             None => {
                 check_revision(id, expected, None)?;
-                check_room(&self.agents, "agents", limits::AGENTS_MAX)?;
+                check_table_capacity(&self.agents, "agents", limits::AGENTS_MAX)?;
                 let seq = self.next_seq();
                 let agent = Agent::new(config, &mut self.profiles, seq, self.clocks.now);
                 Ok(self.agents.insert(agent))
@@ -94,7 +94,7 @@ impl Centre {
             self.phones.remove(phone, slot);
         }
         if let Ok(principal) = PrincipalId::new(id.as_str()) {
-            self.forget_if_nobody(&principal);
+            self.invalidate_if_roleless(&principal);
         }
         self.deleted(ObjectKind::Agent, id.as_str())
     }
@@ -139,7 +139,7 @@ impl Centre {
             }
         }
         let revision = agent.revision;
-        self.tell_agent(slot, AgentEvent::Moved { until });
+        self.emit_agent_event(slot, AgentEvent::Moved { until });
         self.reclassify(slot);
         self.revised(ObjectKind::Agent, id.as_str(), revision)
     }
@@ -162,8 +162,8 @@ impl Centre {
         }
         agent.revision.0 += 1;
         let (id, revision) = (agent.id().clone(), agent.revision);
-        self.tell_agent(slot, AgentEvent::MoveEnded);
-        self.tell_revision(ObjectKind::Agent, id.as_str(), revision);
+        self.emit_agent_event(slot, AgentEvent::MoveEnded);
+        self.emit_revision(ObjectKind::Agent, id.as_str(), revision);
         self.reclassify(slot);
     }
 
@@ -184,7 +184,7 @@ impl Centre {
         agent.set_config(config, &mut self.profiles);
         let (id, revision) = (agent.id().clone(), agent.revision);
         self.reclassify(slot);
-        self.tell_revision(ObjectKind::Agent, id.as_str(), revision);
+        self.emit_revision(ObjectKind::Agent, id.as_str(), revision);
     }
 }
 

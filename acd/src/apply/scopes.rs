@@ -9,7 +9,7 @@ use crate::config::Assignment;
 use crate::contact::Contact;
 use crate::ids::{PrincipalId, QueueId, SiteId};
 use crate::rejection::Rejection;
-use crate::roles::{FOR_CUSTOMERS, Roles, UNLIMITED};
+use crate::roles::{CUSTOMER_ACTION_ROLES, Roles, UNSCOPED_ROLES};
 use crate::scope::Scope;
 
 impl Centre {
@@ -24,11 +24,11 @@ impl Centre {
             Some(own) => Cow::Borrowed(own),
             None if known.is_some_and(|known| known.roles.any_of(needed)) => return None,
             None => {
-                let voucher = self.voucher(principal, self.certificates_now())?;
+                let voucher = self.voucher(principal, self.certificate_time())?;
                 Cow::Owned(voucher.limit_of(needed)?)
             }
         };
-        (!self.holds_any(principal, UNLIMITED)).then_some(scope)
+        (!self.has_any_role(principal, UNSCOPED_ROLES)).then_some(scope)
     }
 
     /// Returns whether a live contact is within `scope`.
@@ -41,7 +41,7 @@ impl Centre {
     ///
     /// Scopes never restrict what principals do as an agent, as an ingress for their own contacts,
     /// or for themselves.
-    pub(crate) fn check_limit(
+    pub(crate) fn check_command_scope(
         &self,
         principal: &PrincipalId,
         command: &Command,
@@ -62,13 +62,13 @@ impl Centre {
         }
     }
 
-    /// Fast path of `check_limit` for arrivals.
-    pub(crate) fn check_limit_of_front_end(
+    /// Fast path of `check_command_scope` for arrivals.
+    pub(crate) fn check_ingress_scope(
         &self,
         principal: &PrincipalId,
         queue: &QueueId,
     ) -> Result<(), Rejection> {
-        match self.limit_of(principal, FOR_CUSTOMERS) {
+        match self.limit_of(principal, CUSTOMER_ACTION_ROLES) {
             Some(scope) if !scope.has_queue(queue) => {
                 Err(Rejection::OutOfScope { principal: principal.as_str().into() })
             }

@@ -8,9 +8,9 @@ use crate::channel::Media;
 use crate::contact::{Contact, ContactNames};
 use crate::event::{Event, SiteState};
 use crate::matching::fit::SupplyKey;
-use crate::matching::{Standing, View, view};
+use crate::matching::{MatchView, Standing, view};
 use crate::table::Slot;
-use crate::timers::Owner;
+use crate::timers::DeadlineOwner;
 
 impl Centre {
     /// Performs all matches that have become possible.
@@ -56,14 +56,14 @@ impl Centre {
         self.gained = gained; // Reuse the allocation.
         self.finish_drains();
         if core::mem::take(&mut self.forget_classes) {
-            self.matcher.forget_empty();
+            self.matcher.drop_empty_classes();
         }
     }
 
     /// Offers a waiting contact to the best available agent, if any.
     fn offer_to_best(&mut self, contact: Slot<Contact>) {
         if let Some(choice) = self.matcher.best_agent(contact, view!(self))
-            && !self.waits_for_line(contact)
+            && !self.hold_if_customer_busy(contact)
         {
             let agent = choice.agent;
             debug_assert!(
@@ -103,10 +103,10 @@ impl Centre {
 
     /// Updates the matcher for one agent. Returns whether the agent gained availability.
     pub(crate) fn refresh(&mut self, slot: Slot<Agent>, reclassify: bool) -> bool {
-        self.share_phone(slot);
+        self.update_phone_taken(slot);
         if self.agents.get(slot).live_session().is_none() {
             self.matcher.declassify(slot);
-            self.release_waiting_for(slot, Media::NONE);
+            self.release_waiting_contacts(slot, Media::NONE);
             return false;
         }
         if reclassify {
@@ -115,7 +115,7 @@ impl Centre {
         }
         let gained = self.stand(slot);
         if self.matcher.is_waited_for(slot) {
-            self.release_waiting_for(slot, self.media_waited_for(slot));
+            self.release_waiting_contacts(slot, self.media_waited_for(slot));
         }
         gained
     }
@@ -126,7 +126,7 @@ impl Centre {
         let agent = self.agents.get(slot);
         let Some(session) = agent.live_session() else { return false };
         let takes_offers = self.sites.get(session.site).takes_offers(self.version);
-        let standing = standing(agent, takes_offers, self.goes_by(3));
+        let standing = standing(agent, takes_offers, self.supports_level(3));
         self.matcher.stand(slot, standing)
     }
 
@@ -145,12 +145,12 @@ impl Centre {
     /// `but`.
     ///
     /// No contact may wait for an agent who is gone, is unreachable or no longer takes its medium.
-    fn release_waiting_for(&mut self, agent: Slot<Agent>, but: Media) {
+    fn release_waiting_contacts(&mut self, agent: Slot<Agent>, but: Media) {
         for contact in self.matcher.waiting_for(agent) {
             let waiting = self.contacts.get(contact);
             let is_reached = self.can_reach(waiting, self.agents.get(agent));
             if !is_reached || !but.contains(waiting.channel.medium()) {
-                self.wait_anew(contact);
+                self.refresh_demand(contact);
             }
         }
     }
@@ -196,27 +196,27 @@ impl Centre {
         let mut set = |owner, slot: usize, seq, review, deadline| {
             timers.set(owner, slot as u32, seq, review, deadline);
         };
-        self.contacts.each_changed(|slot, contact| {
+        self.contacts.drain_changed(|slot, contact| {
             let times = contact.map(|c| (c.seq, c.review, c.deadline()));
             let (seq, review, deadline) = times.unwrap_or_default();
-            set(Owner::Contact, slot.index(), seq, review, deadline);
+            set(DeadlineOwner::Contact, slot.index(), seq, review, deadline);
         });
-        self.agents.each_changed(|slot, agent| {
+        self.agents.drain_changed(|slot, agent| {
             let times = agent.map(|a| (a.seq, a.review(), a.deadline()));
             let (seq, review, deadline) = times.unwrap_or_default();
-            set(Owner::Agent, slot.index(), seq, review, deadline);
+            set(DeadlineOwner::Agent, slot.index(), seq, review, deadline);
         });
-        self.queues.each_changed(|slot, queue| {
+        self.queues.drain_changed(|slot, queue| {
             let (seq, review) = queue.map(|q| (q.seq, q.review())).unwrap_or_default();
-            set(Owner::Queue, slot.index(), seq, review, None);
+            set(DeadlineOwner::Queue, slot.index(), seq, review, None);
         });
-        self.sites.each_changed(|slot, site| {
+        self.sites.drain_changed(|slot, site| {
             let (seq, review) = site.map(|s| (s.seq, s.review())).unwrap_or_default();
-            set(Owner::Site, slot.index(), seq, review, None);
+            set(DeadlineOwner::Site, slot.index(), seq, review, None);
         });
-        self.calendars.each_changed(|slot, calendar| {
+        self.calendars.drain_changed(|slot, calendar| {
             let (seq, review) = calendar.map(|c| (c.seq, c.alarm)).unwrap_or_default();
-            set(Owner::Calendar, slot.index(), seq, review, None);
+            set(DeadlineOwner::Calendar, slot.index(), seq, review, None);
         });
     }
 
@@ -224,13 +224,13 @@ impl Centre {
     pub(crate) fn hash_changed(&mut self) {
         // These tables have no timers. Changes to the others were collected with their timers after
         // each command.
-        self.skills.each_changed(|_, _| {});
-        self.principals.each_changed(|_, _| {});
-        self.holders.each_changed(|_, _| {});
-        self.sign_ins.each_changed(|_, _| {});
-        self.passwords.each_changed(|_, _| {});
-        self.invitations.each_changed(|_, _| {});
-        self.vouchers.each_changed(|_, _| {});
+        self.skills.drain_changed(|_, _| {});
+        self.principals.drain_changed(|_, _| {});
+        self.holders.drain_changed(|_, _| {});
+        self.sign_ins.drain_changed(|_, _| {});
+        self.passwords.drain_changed(|_, _| {});
+        self.invitations.drain_changed(|_, _| {});
+        self.vouchers.drain_changed(|_, _| {});
         let digest = &mut self.digest;
         let names = ContactNames { queues: &self.queues, agents: &self.agents, sites: &self.sites };
         self.contacts.hash_oldest(names, digest);

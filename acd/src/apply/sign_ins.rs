@@ -31,7 +31,7 @@ impl Centre {
         if !key.is_session() {
             return Err(of_another_kind());
         }
-        let now = self.certificates_now();
+        let now = self.certificate_time();
         if expires <= now {
             let (value, min, max) = (expires.0, now.0.saturating_add(1), limits::STAMP_MAX);
             return Err(Rejection::OutOfRange { what: "end of a session", value, min, max });
@@ -92,10 +92,10 @@ impl Centre {
 
     /// Removes ended sessions once a minute, so that an agent's session cannot become valid again
     /// with the next contact.
-    pub(super) fn forget_ended_sessions(&mut self) {
+    pub(super) fn prune_ended_sessions(&mut self) {
         let minute = |at: LogTime| at.0 / Millis::minutes(1).0;
-        let now = self.certificates_now();
-        if self.goes_by(4) && minute(self.entry.previous) < minute(now) {
+        let now = self.certificate_time();
+        if self.supports_level(4) && minute(self.entry.previous) < minute(now) {
             let over =
                 |slot: &Slot<SignInSession>| self.end_of(self.sign_ins.get(*slot), now) <= now;
             let over: Vec<_> = self.sign_ins.slots().filter(over).collect();

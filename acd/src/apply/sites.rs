@@ -49,56 +49,56 @@ impl Centre {
             SiteCommand::RetireNode { node, fewer, expected } => {
                 self.retire_node(node, fewer, expected)
             }
-            SiteCommand::KeepNode { node, expected } => self.keep_node(node, expected),
+            SiteCommand::KeepNode { node, expected } => self.cancel_retirement(node, expected),
             SiteCommand::MoveNode { node, address, expected } => {
                 self.move_node(node, address, expected)
             }
             SiteCommand::RemoveNode { node } => self.remove_node(node),
             SiteCommand::NodeLost { node } => {
                 self.find_node(node)?;
-                self.lose_node(node);
+                self.on_node_lost(node);
                 Ok(Reply::Done)
             }
             SiteCommand::Suspect { site } => {
-                self.observe(&site, true, SiteState::Active, SiteState::Suspect)
+                self.record_site_reachability(&site, true, SiteState::Active, SiteState::Suspect)
             }
             SiteCommand::Heard { site } => {
-                self.observe(&site, false, SiteState::Suspect, SiteState::Active)
+                self.record_site_reachability(&site, false, SiteState::Suspect, SiteState::Active)
             }
             SiteCommand::Lost { site } => {
                 let slot = self.find_site(&site)?;
                 // Includes a drained site that was shut down: its cordon must not lift
                 // automatically.
                 if self.sites.get(slot).state != SiteState::Lost {
-                    self.lose_site(slot);
+                    self.on_site_lost(slot);
                 }
                 Ok(Reply::Done)
             }
-            SiteCommand::CaughtUp { site } => self.caught_up(&site),
+            SiteCommand::CaughtUp { site } => self.on_site_caught_up(&site),
             SiteCommand::DeclareLost { site, expected } => {
                 // Only an operator can distinguish a failed site from a partitioned one.
-                let slot = self.revise_site(&site, expected, |state| {
-                    state != SiteState::Lost || self.goes_by(3)
+                let slot = self.check_site_change(&site, expected, |state| {
+                    state != SiteState::Lost || self.supports_level(3)
                 })?;
                 // Attached connectors report their own calls.
-                let gone = self.gone_connectors_of(&site);
+                let gone = self.detached_connectors(&site);
                 if self.sites.get(slot).state != SiteState::Lost {
-                    self.lose_site(slot);
+                    self.on_site_lost(slot);
                 }
                 self.sites.get_mut(slot).island_until = None;
-                self.give_up_calls(&gone);
-                if self.goes_by(3) {
+                self.abort_callback_attempts(&gone);
+                if self.supports_level(3) {
                     // Nodes may take 20 s to detect a lost connector, and a live connector as long
                     // to fail over.
                     let known = self.clocks.now.plus(limits::CALLBACKS_LEFT_AFTER);
                     self.sites.get_mut(slot).calls_over = Some(known);
                 }
-                Ok(self.site_revised(slot))
+                Ok(self.bump_site_revision(slot))
             }
             SiteCommand::Drain { site, deadline, expiry, callback, force, expected } => {
                 crate::config::queue::check_deadline(deadline)?;
                 crate::config::queue::check_deadline(expiry)?;
-                let slot = self.revise_site(&site, expected, |state| {
+                let slot = self.check_site_change(&site, expected, |state| {
                     !matches!(state, SiteState::Lost | SiteState::Draining | SiteState::Drained)
                 })?;
                 let now = self.clocks.now;
@@ -117,7 +117,7 @@ impl Centre {
                 });
                 self.enter_site_state(slot, SiteState::Draining);
                 self.to_finish.push(slot);
-                Ok(self.site_revised(slot))
+                Ok(self.bump_site_revision(slot))
             }
             SiteCommand::CancelDrain { site, expected } => {
                 let slot = self.find_site(&site)?;
@@ -125,12 +125,12 @@ impl Centre {
                     let state = self.sites.get(slot).state.word();
                     return Err(Rejection::WrongSiteState { site: site.as_str().into(), state });
                 }
-                let slot = self.revise_site(&site, expected, |_| true)?;
+                let slot = self.check_site_change(&site, expected, |_| true)?;
                 self.lift_drain(slot);
-                Ok(self.site_revised(slot))
+                Ok(self.bump_site_revision(slot))
             }
             SiteCommand::Return { site, expected } => {
-                let slot = self.revise_site(&site, expected, |state| {
+                let slot = self.check_site_change(&site, expected, |state| {
                     matches!(
                         state,
                         SiteState::Returning { .. } | SiteState::Drained | SiteState::Draining
@@ -138,35 +138,35 @@ impl Centre {
                 })?;
                 self.sites.get_mut(slot).drain = None;
                 self.enter_site_state(slot, SiteState::Active);
-                Ok(self.site_revised(slot))
+                Ok(self.bump_site_revision(slot))
             }
         }
     }
 
-    fn gone_connectors_of(&self, site: &SiteId) -> Vec<PrincipalId> {
+    fn detached_connectors(&self, site: &SiteId) -> Vec<PrincipalId> {
         let gone = self.gone_connectors().filter(|(_, at)| *at == site);
         gone.map(|(id, _)| id.clone()).collect()
     }
 
     /// Gives up the calls of a declared-lost site's detached connectors once the grace period ends.
     /// Returns whether it was due.
-    fn end_calls(&mut self, slot: Slot<Site>) -> bool {
+    fn end_lost_site_calls(&mut self, slot: Slot<Site>) -> bool {
         let site = self.sites.get(slot);
         if site.calls_over.is_none_or(|at| at > self.clocks.now) {
             return false;
         }
         // A drained site whose nodes respond does not stay in the lost state.
         let gone = match site.state.is_out() {
-            true => self.gone_connectors_of(site.id()),
+            true => self.detached_connectors(site.id()),
             false => Vec::new(),
         };
         self.sites.get_mut(slot).calls_over = None;
-        self.give_up_calls(&gone);
+        self.abort_callback_attempts(&gone);
         true
     }
 
     /// Checks a site's revision and state before an operator action.
-    fn revise_site(
+    fn check_site_change(
         &self,
         id: &SiteId,
         expected: Option<Revision>,
@@ -182,17 +182,23 @@ impl Centre {
         Ok(slot)
     }
 
-    fn site_revised(&mut self, slot: Slot<Site>) -> Reply {
+    fn bump_site_revision(&mut self, slot: Slot<Site>) -> Reply {
         let site = self.sites.get_mut(slot);
         site.revision.0 += 1;
         let (id, revision) = (site.id().clone(), site.revision);
-        self.tell_revision(ObjectKind::Site, id.as_str(), revision);
+        self.emit_revision(ObjectKind::Site, id.as_str(), revision);
         Reply::Revised { revision }
     }
 
     /// Records that the leader lost or regained contact with a site. The flag is set in every
     /// state, but only state `from` transitions.
-    fn observe(&mut self, id: &SiteId, silent: bool, from: SiteState, to: SiteState) -> Outcome {
+    fn record_site_reachability(
+        &mut self,
+        id: &SiteId,
+        silent: bool,
+        from: SiteState,
+        to: SiteState,
+    ) -> Outcome {
         let slot = self.find_site(id)?;
         self.sites.get_mut(slot).silent = silent;
         if self.sites.get(slot).state == from {
@@ -221,8 +227,8 @@ impl Centre {
             site.island_until =
                 site.island_until.map(|until| if is_back { soon } else { until.min(soon) });
         }
-        if !before.is_out() && state.is_out() && self.goes_by(2) {
-            self.revise_others(slot);
+        if !before.is_out() && state.is_out() && self.supports_level(2) {
+            self.bump_other_site_revisions(slot);
         }
         if (before.takes_offers(), before.is_out()) == (state.takes_offers(), state.is_out()) {
             return;
@@ -239,11 +245,11 @@ impl Centre {
 
     /// Increments the other sites' revisions when a site goes out of service, because plans about
     /// them assumed its capacity.
-    fn revise_others(&mut self, out: Slot<Site>) {
+    fn bump_other_site_revisions(&mut self, out: Slot<Site>) {
         let mut others: Vec<Slot<Site>> = self.sites.slots().filter(|slot| *slot != out).collect();
         others.sort_by(|a, b| self.sites.get(*a).id().cmp(self.sites.get(*b).id()));
         for slot in others {
-            self.site_revised(slot);
+            self.bump_site_revision(slot);
         }
     }
 
@@ -257,14 +263,14 @@ impl Centre {
         contacts.sort_unstable_by_key(|slot| self.contacts.get(*slot).place());
         for slot in contacts {
             if self.demand_key(self.contacts.get(slot)).scope.is_some() {
-                self.wait_anew(slot);
+                self.refresh_demand(slot);
             }
         }
     }
 
     /// Marks a site as lost, along with its sessions and streams. The site may still serve its own
     /// callers as an island.
-    fn lose_site(&mut self, slot: Slot<Site>) {
+    fn on_site_lost(&mut self, slot: Slot<Site>) {
         let (is_island, now) = (self.island.is_some(), self.clocks.now);
         let site = self.sites.get_mut(slot);
         // A drained site starts no island unless it was partitioned before it learned of the drain.
@@ -275,17 +281,17 @@ impl Centre {
         site.island_until = may_serve.then_some(now.plus(limits::ISLAND_FOR));
         site.silent = false; // `CaughtUp` reports its return.
         self.enter_site_state(slot, SiteState::Lost);
-        self.lose_sessions(|agent| agent.live_session().is_some_and(|s| s.site == slot));
-        self.lose_phones(slot);
+        self.mark_sessions_lost(|agent| agent.live_session().is_some_and(|s| s.site == slot));
+        self.on_phones_lost(slot);
         let nodes: Vec<NodeId> =
             self.nodes.values().filter(|n| n.site == slot).map(|n| n.id).collect();
         for node in nodes {
-            self.lose_streams(node);
+            self.mark_streams_lost(node);
         }
     }
 
     /// Handles the return of a lost site.
-    fn caught_up(&mut self, id: &SiteId) -> Outcome {
+    fn on_site_caught_up(&mut self, id: &SiteId) -> Outcome {
         let slot = self.find_site(id)?;
         let site = self.sites.get(slot);
         if site.state != SiteState::Lost {
@@ -309,15 +315,15 @@ impl Centre {
         if let Some(drain) =
             self.sites.get(slot).drain.filter(|d| d.is_at_deadline(self.clocks.now))
         {
-            self.drain_deadline(slot, drain);
+            self.on_drain_deadline(slot, drain);
         }
         Ok(Reply::Done)
     }
 
     /// Handles a site's timer: a link retry, the end of its calls, its return to service, or its
     /// drain's deadline or expiry.
-    pub(crate) fn review_site(&mut self, slot: Slot<Site>) {
-        if self.try_again(slot) || self.end_calls(slot) {
+    pub(crate) fn on_site_timer(&mut self, slot: Slot<Site>) {
+        if self.retry_failed_links(slot) || self.end_lost_site_calls(slot) {
             return;
         }
         let now = self.clocks.now;
@@ -333,7 +339,7 @@ impl Centre {
         // The deadline precedes the expiry even if time has jumped past both. For a lost site, it
         // is deferred until the site returns.
         if site.state != SiteState::Lost && drain.is_at_deadline(now) {
-            self.drain_deadline(slot, drain);
+            self.on_drain_deadline(slot, drain);
         } else if drain.expiry <= now {
             if site.state == SiteState::Lost || site.silent {
                 let site = site.id().clone();
@@ -356,7 +362,7 @@ impl Centre {
     ///
     /// Open offers are requeued. With `callback`, contacts waiting at the site become callbacks;
     /// with `force`, conversations are disconnected.
-    fn drain_deadline(&mut self, site: Slot<Site>, drain: Drain) {
+    fn on_drain_deadline(&mut self, site: Slot<Site>, drain: Drain) {
         self.sites.get_mut(site).drain = Some(Drain { deadline_passed: true, ..drain });
         let mut contacts: Vec<Slot<Contact>> = self.contacts.slots().collect();
         contacts.retain(|slot| {
@@ -369,10 +375,10 @@ impl Centre {
         for slot in contacts {
             // Closing a contact also closes its consultations.
             let Some(contact) = self.contacts.try_get(slot) else { continue };
-            let callback = drain.callback && self.may_be_called_back(slot);
+            let callback = drain.callback && self.is_callback_eligible(slot);
             match contact.stage {
                 // Bridging is in progress and will succeed or fail within seconds.
-                Stage::Accepted { .. } if !drain.force && self.goes_by(2) => live += 1,
+                Stage::Accepted { .. } if !drain.force && self.supports_level(2) => live += 1,
                 Stage::Accepted { .. } if contact.is_outgoing() => {
                     live += 1;
                     self.close(slot, Ending::Cut);
@@ -380,7 +386,7 @@ impl Centre {
                 Stage::Offered { with, .. } | Stage::Accepted { with, .. } => {
                     withdrawn += 1;
                     if callback && contact.site == site {
-                        self.make_callback(slot, Some(OverflowCause::Drained));
+                        self.convert_to_callback(slot, Some(OverflowCause::Drained));
                     } else {
                         self.end_offer(slot, with, OfferEnd::Withdrawn);
                     }
@@ -402,7 +408,7 @@ impl Centre {
                 Stage::Queued => {
                     waiting += 1;
                     if callback {
-                        self.make_callback(slot, Some(OverflowCause::Drained));
+                        self.convert_to_callback(slot, Some(OverflowCause::Drained));
                         self.return_to_queue(slot);
                     }
                 }

@@ -41,7 +41,7 @@ use crate::table::Slot;
 
 impl Centre {
     /// Merges the next part of an island.
-    pub(super) fn take_back(
+    pub(super) fn merge_island_part(
         &mut self,
         island: Island,
         drawn: Seq,
@@ -67,16 +67,16 @@ impl Centre {
         self.last_seq = self.last_seq.max(drawn);
         for item in items {
             // Skip a bad item: a retry would fail the same way and block the rest.
-            let _ = self.take_item(&mut known, item);
+            let _ = self.merge_item(&mut known, item);
         }
         (known.next, known.whole) = (part.saturating_add(1), last);
-        self.forget_islands();
+        self.prune_merged_islands();
         self.given_back.insert(known.island.epoch, known);
         Ok(Reply::Done)
     }
 
     /// Removes old merges and makes room for one more.
-    fn forget_islands(&mut self) {
+    fn prune_merged_islands(&mut self) {
         let now = self.clocks.now;
         let is_recent = |known: &GivenBack| now.since(known.at) <= limits::GIVEN_BACK_KEPT;
         // Incomplete merges are kept so that they can resume.
@@ -91,29 +91,29 @@ impl Centre {
         }
     }
 
-    fn take_item(&mut self, known: &mut GivenBack, item: &Bytes) -> Result<(), Rejection> {
+    fn merge_item(&mut self, known: &mut GivenBack, item: &Bytes) -> Result<(), Rejection> {
         let item = v1::IslandItem::decode(item.clone());
         let item = item.ok().and_then(|item| item.item);
         match item.ok_or_else(|| malformed("not an IslandItem message".into()))? {
             Item::Record(record) => match decode_record(record)? {
                 Record::Contact(record) => {
-                    known.closed += u32::from(self.take_closed(&known.island, record));
+                    known.closed += u32::from(self.merge_closed_contact(&known.island, record));
                 }
-                Record::Amendment(amendment) => self.take_amendment(*amendment),
-                Record::Agent(state) => self.take_state(*state),
-                Record::Audit(act) => self.take_act(act),
+                Record::Amendment(amendment) => self.merge_amendment(*amendment),
+                Record::Agent(state) => self.merge_agent_record(*state),
+                Record::Audit(act) => self.merge_audit_entry(act),
                 Record::Tally(tally) => Arc::make_mut(&mut self.tally).add_times(&tally),
             },
             Item::ClosedContact(closed) => {
                 self.remember_closed(Stored::from_stored(closed, "IslandItem.closed_contact")?);
             }
             Item::Contact(contact) => {
-                let contact = self.read_handed_back(contact)?;
-                known.live += u32::from(self.take_live(&known.island, contact)?);
+                let contact = self.read_island_contact(contact)?;
+                known.live += u32::from(self.merge_live_contact(&known.island, contact)?);
             }
-            Item::Agent(agent) => self.take_worker(&known.island, agent)?,
+            Item::Agent(agent) => self.merge_agent(&known.island, agent)?,
             Item::SignInSession(session) => {
-                self.take_session(Stored::from_stored(session, "IslandItem.sign_in_session")?);
+                self.merge_session(Stored::from_stored(session, "IslandItem.sign_in_session")?);
             }
         }
         Ok(())
@@ -123,13 +123,13 @@ impl Centre {
 
     /// Removes a contact without a record or an event, because the other side of the partition
     /// continues it.
-    pub(super) fn take_out(&mut self, slot: Slot<Contact>) -> Contact {
+    pub(super) fn remove_contact_silently(&mut self, slot: Slot<Contact>) -> Contact {
         let stage = self.contacts.get(slot).stage;
         if stage == Stage::Queued {
             self.stop_waiting(slot);
         }
         if let Some(with) = stage.engagement() {
-            self.count_until_now(with);
+            self.accrue_agent_time(with);
             self.release(slot, with);
         }
         let contact = self.contacts.remove(slot);
@@ -141,7 +141,7 @@ impl Centre {
     }
 
     /// Accounts for the time of an agent whose work is changing, unless the other side counts it.
-    fn count_until_now(&mut self, with: Engagement) {
+    fn accrue_agent_time(&mut self, with: Engagement) {
         if self.agents.get(with.agent).live_session().is_some() {
             self.account(with.agent);
         } else {
@@ -153,7 +153,7 @@ impl Centre {
     ///
     /// Returns `Ok(None)` if the contact is new, and an error if the cluster has continued or
     /// closed it.
-    fn replace(
+    fn take_cluster_copy(
         &mut self,
         island: &Island,
         id: &ContactId,
@@ -168,24 +168,26 @@ impl Centre {
                     true => !self.streams_of(ingress).is_empty(),
                     false => here.stage.engagement().is_some(),
                 };
-                if goes_on { Err(()) } else { Ok(Some(self.take_out(slot))) }
+                if goes_on { Err(()) } else { Ok(Some(self.remove_contact_silently(slot))) }
             }
-            None if self.has_had(island, seq) || self.closed.find(id).is_some() => Err(()),
+            None if self.was_known_before_island(island, seq) || self.closed.find(id).is_some() => {
+                Err(())
+            }
             None => Ok(None),
         }
     }
 
     /// Returns whether the cluster knew contact `seq` before the island began. A cluster since
     /// restored from a backup never knew the contacts created after that backup.
-    fn has_had(&self, island: &Island, seq: Seq) -> bool {
+    fn was_known_before_island(&self, island: &Island, seq: Seq) -> bool {
         let known = self.recovery.map(|recovery| recovery.known).filter(|known| known.0 > 0);
-        let is_lost = known.is_some_and(|known| seq > known && self.is_of_life_before(island));
+        let is_lost = known.is_some_and(|known| seq > known && self.is_from_previous_epoch(island));
         seq <= island.after && !is_lost
     }
 
     /// Returns whether the island began before the last recovery, judging by the skipped sequence
     /// numbers.
-    fn is_of_life_before(&self, island: &Island) -> bool {
+    fn is_from_previous_epoch(&self, island: &Island) -> bool {
         self.recovery.is_some_and(|recovery| {
             island.after.0 <= recovery.known.0.saturating_add(limits::NUMBERS_LEFT_OUT)
         })
@@ -193,18 +195,18 @@ impl Centre {
 
     /// Records a contact that closed on the island. Returns `false` if the cluster has already
     /// closed or continued it.
-    fn take_closed(&mut self, island: &Island, mut record: Box<ContactRecord>) -> bool {
+    fn merge_closed_contact(&mut self, island: &Island, mut record: Box<ContactRecord>) -> bool {
         let id = record.contact.clone();
         let erased = self.erased_since(island, || record.erasure_names(self.version));
         let call = self.contacts.find(id.as_str());
         let others = call.map(|call| self.other_calls(call, self.contacts.get(call)));
-        let here = self.replace(island, &id, record.seq, &record.ingress);
+        let here = self.take_cluster_copy(island, &id, record.seq, &record.ingress);
         if let Some(customer) = erased {
-            self.make_nameless(&mut record, customer);
+            self.anonymise_record(&mut record, customer);
         }
         let Ok(here) = here else {
             if self.contacts.find(id.as_str()).is_none() {
-                self.tell_said(&id, *record);
+                self.emit_island_input(&id, *record);
             }
             return false;
         };
@@ -222,12 +224,12 @@ impl Centre {
             }
         }
         // The customer hung up on the island.
-        self.review_held_for_line(others.unwrap_or_default());
+        self.review_held_callbacks(others.unwrap_or_default());
         true
     }
 
     /// Emits the island agents' input for a contact that the cluster has closed.
-    fn tell_said(&mut self, id: &ContactId, record: ContactRecord) {
+    fn emit_island_input(&mut self, id: &ContactId, record: ContactRecord) {
         let ContactRecord { disposition, resolved, notes, recording, .. } = record;
         let notes = notes.map(|notes| ContactEvent::NotesSet { notes });
         let recording = recording.map(|reference| ContactEvent::RecordingSet { reference });
@@ -236,7 +238,7 @@ impl Centre {
         self.events.extend(said);
     }
 
-    fn take_amendment(&mut self, amendment: Amendment) {
+    fn merge_amendment(&mut self, amendment: Amendment) {
         let id = &amendment.contact;
         let is_erased = self.erasures.has_contact(id);
         match &amendment.what {
@@ -254,7 +256,7 @@ impl Centre {
                 if here.is_some_and(|passages| passages.moments > passage.earlier) {
                     return;
                 }
-                Arc::make_mut(&mut self.tally).add_earlier_passage(passage);
+                Arc::make_mut(&mut self.tally).add_earlier_chunk(passage);
             }
             _ => {}
         }
@@ -272,11 +274,16 @@ impl Centre {
 
     /// Continues an island's live contact. Returns `false` if the cluster has already continued or
     /// closed it.
-    fn take_live(&mut self, island: &Island, mut contact: Contact) -> Result<bool, Rejection> {
-        let Ok(here) = self.replace(island, &contact.id, contact.seq, &contact.ingress) else {
+    fn merge_live_contact(
+        &mut self,
+        island: &Island,
+        mut contact: Contact,
+    ) -> Result<bool, Rejection> {
+        let Ok(here) = self.take_cluster_copy(island, &contact.id, contact.seq, &contact.ingress)
+        else {
             return Ok(false);
         };
-        self.check_room_for_contact()?;
+        self.check_contact_limit()?;
         self.count_merged_contact(island, &contact, here.as_ref());
         let was_released =
             |with: &Engagement| here.as_ref().is_some_and(|it| self.was_released(it, with.token));
@@ -302,7 +309,7 @@ impl Centre {
         queue.contacts += 1;
         queue.length += u32::from(in_line);
         if let Some(with) = stage.engagement() {
-            self.count_until_now(with);
+            self.accrue_agent_time(with);
             let token = |slot: &Slot<Contact>| {
                 self.contacts.get(*slot).stage.engagement().map(|with| with.token)
             };
@@ -321,7 +328,7 @@ impl Centre {
             // Its ingress had no stream.
             Stage::Queued => self.wait_or_strand(slot),
             // Islands place no callbacks.
-            _ => self.review_held(slot),
+            _ => self.review_held_callback(slot),
         }
         if let Some(customer) = erased {
             self.erase_live(&id, customer);
@@ -334,14 +341,14 @@ impl Centre {
     fn erased_since(&self, island: &Island, names: impl FnOnce() -> Vec<String>) -> Option<u128> {
         let key = self.erasures.key()?;
         let mut customers = names().into_iter().map(|name| proto::erased::hashed(key, &name));
-        let is_later = |index: u64| index > island.index || self.is_of_life_before(island);
+        let is_later = |index: u64| index > island.index || self.is_from_previous_epoch(island);
         customers.find(|customer| self.erasures.of(*customer).is_some_and(is_later))
     }
 
     // -- Agents and users -------------------------------------------------------------------------
 
     /// Records the part of an agent state period that the cluster has not recorded.
-    fn take_state(&mut self, mut state: AgentRecord) {
+    fn merge_agent_record(&mut self, mut state: AgentRecord) {
         if let Some(slot) = self.agents.find(state.agent.as_str()) {
             let agent = self.agents.get(slot);
             let since = agent.stretch.as_deref().map(|stretch| stretch.began);
@@ -361,7 +368,7 @@ impl Centre {
     }
 
     /// Merges an agent's state from the island, unless the agent has since logged in elsewhere.
-    fn take_worker(&mut self, island: &Island, stored: v1::IslandAgent) -> Result<(), Rejection> {
+    fn merge_agent(&mut self, island: &Island, stored: v1::IslandAgent) -> Result<(), Rejection> {
         let Some(slot) = self.agents.find(&stored.id) else { return Ok(()) };
         let agent = self.agents.get(slot);
         // Includes a login on another island of the same site.
@@ -370,13 +377,13 @@ impl Centre {
             return Ok(());
         }
         // A remote agent is offline on the island, but has not logged out.
-        let is_remote = self.goes_by(rules::LEVEL_5)
+        let is_remote = self.supports_level(rules::LEVEL_5)
             && agent
                 .session
                 .is_some_and(|session| *self.sites.get(session.site).id() != island.site)
             && agent.rings().is_none_or(|phone| phone.site != island.site);
         let was_there = agent.session.is_some() && !is_remote;
-        let there = self.read_worker(agent, stored)?;
+        let there = self.read_island_agent(agent, stored)?;
         if there.presence == Presence::Offline {
             if was_there {
                 // The agent logged out on the island.
@@ -407,7 +414,7 @@ impl Centre {
 
     /// Appends an island's audit entry to the audit log. A sign-out also ends the session in the
     /// cluster.
-    fn take_act(&mut self, mut act: Box<AuditRecord>) {
+    fn merge_audit_entry(&mut self, mut act: Box<AuditRecord>) {
         if let (None, Command::Duty(DutyCommand::SignOut { session })) =
             (&act.refused, &act.command)
             && let Some(slot) = self.sign_ins.find(session.as_str())
@@ -420,13 +427,13 @@ impl Centre {
     }
 
     /// Merges a sign-in session from the island if its principal is still admitted.
-    fn take_session(&mut self, session: SignInSession) {
-        let now = self.certificates_now();
+    fn merge_session(&mut self, session: SignInSession) {
+        let now = self.certificate_time();
         let who = &session.principal;
         let is_past = self.holder(who).is_some_and(|holder| holder.is_past(session.began));
         let may_come = !is_past
             && !self.is_revoked(who)
-            && (session.vouched || !self.lasting_roles_of(who).is_empty());
+            && (session.vouched || !self.permanent_roles(who).is_empty());
         let has_room = self.sign_ins.len() < limits::SESSIONS_MAX
             && self.sign_in_session(&session.key).is_none();
         if may_come && has_room && now < self.end_of(&session, now) {
@@ -445,7 +452,7 @@ fn without_recorded(mut input: Earlier, record: &ContactRecord) -> Earlier {
     input
 }
 
-/// Returns the input of an agent who was [separated](Centre::part_cities) from the contact by a
+/// Returns the input of an agent who was [separated](Centre::split_cross_site_call) from the contact by a
 /// partition. The agent's side recorded it, and the customer's site does not have it.
 fn said_elsewhere(here: Contact) -> Option<Earlier> {
     let parted = here.past_offers.last().filter(|past| past.end == OfferEnd::IngressLost)?.token;

@@ -34,7 +34,7 @@ impl Centre {
     }
 
     /// Marks a timetable as outdated because its hours or days were changed without their rules.
-    pub(crate) fn outdate_timetable(&mut self, of: Option<CalendarId>) {
+    pub(crate) fn mark_timetable_outdated(&mut self, of: Option<CalendarId>) {
         if let Some(timetable) = self.timetables.get_mut(&of) {
             timetable.outdated = true;
         }
@@ -59,11 +59,11 @@ impl Centre {
         // A newer revision means a different timetable.
         check_revision(id.as_str(), Some(revision), Some(entry.revision))?;
         let config = Calendar { open, covers_until, ..entry.config.clone() }.normalise()?;
-        let alarm = self.alarm_of(&config);
+        let alarm = self.calendar_alarm_time(&config);
         let entry = self.calendars.get_mut(slot);
         (entry.config, entry.alarm) = (config, alarm);
         self.review_calendar(id);
-        self.tell_revision(ObjectKind::Calendar, id.as_str(), revision);
+        self.emit_revision(ObjectKind::Calendar, id.as_str(), revision);
         Ok(Reply::Done)
     }
 
@@ -73,7 +73,7 @@ impl Centre {
         }
         check_revision("settings", Some(revision), Some(self.settings_revision))?;
         self.settings = Settings { day_starts, ..self.settings.clone() }.normalise()?;
-        self.tell_revision(ObjectKind::Settings, "settings", revision);
+        self.emit_revision(ObjectKind::Settings, "settings", revision);
         Ok(Reply::Done)
     }
 }

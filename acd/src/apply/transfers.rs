@@ -13,7 +13,7 @@ use crate::contact::{Contact, Earlier, Engagement, Stage};
 use crate::event::{AgentEvent, ContactEvent, Event, OfferEnd};
 use crate::ids::{AgentId, ContactId, OfferToken, PrincipalId, SessionEpoch};
 use crate::limits;
-use crate::matching::{Choice, View, named, view};
+use crate::matching::{Choice, MatchView, named, view};
 use crate::queue::Queue;
 use crate::record::Outcome as Ending;
 use crate::rejection::Rejection;
@@ -22,7 +22,7 @@ use crate::report::Attribution;
 use crate::table::Slot;
 use crate::text::{Label, Notes};
 use crate::time::Millis;
-use crate::timers::Owner;
+use crate::timers::DeadlineOwner;
 use crate::way::Happened;
 
 impl Centre {
@@ -33,20 +33,20 @@ impl Centre {
         to: TransferTarget,
     ) -> Outcome {
         if let TransferTarget::Number(number) = to {
-            return self.pass_out(slot, with, number);
+            return self.transfer_external(slot, with, number);
         }
         let contact = self.contacts.get(slot);
         if !matches!(contact.stage, Stage::Connected { .. } | Stage::Held { .. }) {
             return Err(self.wrong_state(slot));
         }
         if contact.asks_outside() {
-            return Err(self.is_no_customers_call(slot));
+            return Err(self.not_customer_call_rejection(slot));
         }
         let is_loop = contact.transfers >= limits::TRANSFERS_PER_CONTACT_MAX;
         let (channel, from) = (contact.waits_as(), contact.queue);
         let (mut to, agent) = self.target(slot, to)?;
-        if let Some(consult) = self.consulted(slot, to, agent.as_ref()) {
-            self.hand_to_colleague(slot, with, consult);
+        if let Some(consult) = self.connected_consultation(slot, to, agent.as_ref()) {
+            self.complete_consult_transfer(slot, with, consult);
             return Ok(Reply::Done);
         }
         if is_loop {
@@ -56,21 +56,23 @@ impl Centre {
         let mut admission = self.admit_from(from, to, channel);
         if let Some(agent) = &agent {
             // An available agent takes the customer immediately, regardless of opening hours.
-            if matches!(admission, Admission::Nowhere(_)) && !self.is_free_to_take(agent, slot) {
+            if matches!(admission, Admission::NotAdmitted(_))
+                && !self.can_take_transfer(agent, slot)
+            {
                 return Err(self.is_closed(to));
             }
-            admission = Admission::Here;
+            admission = Admission::Admitted;
         }
         match admission {
-            Admission::Nowhere(_) => return Err(self.is_closed(to)),
+            Admission::NotAdmitted(_) => return Err(self.is_closed(to)),
             Admission::Elsewhere(other, _) => to = other,
-            Admission::Here | Admission::AsCallback(_) => {}
+            Admission::Admitted | Admission::AsCallback(_) => {}
         }
-        self.leave_agent(slot, with, to);
+        self.detach_for_transfer(slot, with, to);
         self.contacts.get_mut(slot).preferred = None;
         if let Some(agent) = agent {
             let wait = self.queues.get(to).config.preferred_wait;
-            self.prefer(slot, agent, self.clocks.now.plus(wait));
+            self.set_preferred_agent(slot, agent, self.clocks.now.plus(wait));
         }
         if let Admission::AsCallback(cause) = admission {
             self.become_callback(slot, Some(cause));
@@ -80,7 +82,12 @@ impl Centre {
     }
 
     /// Transfers a caller to an external number, which ends the conversation.
-    fn pass_out(&mut self, slot: Slot<Contact>, with: Engagement, number: PhoneNumber) -> Outcome {
+    fn transfer_external(
+        &mut self,
+        slot: Slot<Contact>,
+        with: Engagement,
+        number: PhoneNumber,
+    ) -> Outcome {
         let contact = self.contacts.get(slot);
         let was_passed_out = contact.details.as_ref().is_some_and(|details| details.passed_out);
         if was_passed_out {
@@ -90,13 +97,13 @@ impl Centre {
             return Err(self.wrong_state(slot));
         }
         if contact.channel.medium() != Medium::Voice || contact.consult_of().is_some() {
-            return Err(self.is_no_customers_call(slot));
+            return Err(self.not_customer_call_rejection(slot));
         }
-        self.note_passed_out(slot, with, number);
+        self.record_external_transfer(slot, with, number);
         self.end_conversation(slot)
     }
 
-    pub(crate) fn note_passed_out(
+    pub(crate) fn record_external_transfer(
         &mut self,
         slot: Slot<Contact>,
         with: Engagement,
@@ -105,8 +112,8 @@ impl Centre {
         self.contacts.get_mut(slot).details_mut().passed_out = true;
         self.count_transfer(slot, with);
         let agent = self.agents.get(with.agent).id().clone();
-        self.tell_contact(slot, ContactEvent::PassedOut { agent, number });
-        self.call_back_later(slot, limits::ON_THE_LINE_FOR);
+        self.emit_contact_event(slot, ContactEvent::PassedOut { agent, number });
+        self.delay_customer_callbacks(slot, limits::ON_THE_LINE_FOR);
     }
 
     fn count_transfer(&mut self, slot: Slot<Contact>, with: Engagement) {
@@ -121,7 +128,7 @@ impl Centre {
 
     /// Hands the customer to `colleague` when the agent leaves a conference. With `None`, the
     /// customer is left to a possible island at their site.
-    pub(crate) fn leave_to(
+    pub(crate) fn leave_conference(
         &mut self,
         slot: Slot<Contact>,
         with: Engagement,
@@ -129,13 +136,13 @@ impl Centre {
         command: &WorkCommand,
     ) -> Outcome {
         match colleague {
-            Some(colleague) => self.hand_to_colleague(slot, with, colleague),
-            None => self.part_cities(slot, with),
+            Some(colleague) => self.complete_consult_transfer(slot, with, colleague),
+            None => self.split_cross_site_call(slot, with),
         }
         let (contact, token) = command.subject();
         // Only notes can be rejected, and these commands have none.
         if let Some(said) = said(command) {
-            self.note_said(contact, token, said)?;
+            self.record_agent_input(contact, token, said)?;
         }
         if let WorkCommand::Complete { .. } = command {
             self.end_wrap_up(with.agent, token);
@@ -145,7 +152,12 @@ impl Centre {
 
     /// Takes a contact from the transferring agent and assigns it to queue `to`, without making it
     /// wait yet.
-    pub(super) fn leave_agent(&mut self, slot: Slot<Contact>, with: Engagement, to: Slot<Queue>) {
+    pub(super) fn detach_for_transfer(
+        &mut self,
+        slot: Slot<Contact>,
+        with: Engagement,
+        to: Slot<Queue>,
+    ) {
         let from = self.contacts.get(slot).queue;
         self.part(slot);
         self.finish_talk(slot);
@@ -167,10 +179,10 @@ impl Centre {
             from: self.queues.get(from).id().clone(),
             to: self.queues.get(to).id().clone(),
         };
-        self.tell_contact(slot, event);
+        self.emit_contact_event(slot, event);
         self.begin_wrap_up(slot, with, from);
         self.end_offer(slot, with, OfferEnd::Transferred);
-        if self.goes_by(3) {
+        if self.supports_level(3) {
             self.contacts.get_mut(slot).pass_on(with.token);
             self.withdraw_consultations(slot);
         }
@@ -180,28 +192,28 @@ impl Centre {
     /// are never reassigned.
     pub(crate) fn is_left_alone(&self, slot: Slot<Contact>, with: Engagement) -> bool {
         let contact = self.contacts.get(slot);
-        self.goes_by(3)
+        self.supports_level(3)
             && self.agents.get(with.agent).live_session().is_none()
             && !contact.channel.needs_bridging()
             && contact.consult_of().is_none()
             && (contact.transfers < limits::TRANSFERS_PER_CONTACT_MAX
-                || self.left_with(slot).is_some())
+                || self.takeover_consultation(slot).is_some())
     }
 
     /// Transfers a lost agent's contact to the colleague in the conference, or else back to its
     /// queue. As after any transfer, the agent's later input still counts.
-    pub(crate) fn give_to_others(&mut self, slot: Slot<Contact>, with: Engagement) {
-        if let Some(colleague) = self.left_with(slot) {
-            return self.hand_to_colleague(slot, with, colleague);
+    pub(crate) fn reassign_from_lost_agent(&mut self, slot: Slot<Contact>, with: Engagement) {
+        if let Some(colleague) = self.takeover_consultation(slot) {
+            return self.complete_consult_transfer(slot, with, colleague);
         }
         let queue = self.contacts.get(slot).queue;
-        self.leave_agent(slot, with, queue);
+        self.detach_for_transfer(slot, with, queue);
         self.return_to_queue(slot);
     }
 
     /// Returns whether an agent could take the contact now, or is being offered a consultation
     /// about it.
-    fn is_free_to_take(&self, agent: &AgentId, contact: Slot<Contact>) -> bool {
+    fn can_take_transfer(&self, agent: &AgentId, contact: Slot<Contact>) -> bool {
         let contact = self.contacts.get(contact);
         let Some(slot) = self.agents.find(agent.as_str()) else { return false };
         let is_asked = self.agents.get(slot).work.iter().any(|work| {
@@ -216,13 +228,14 @@ impl Centre {
     // -- Consultative transfer --------------------------------------------------------------------
 
     /// Returns the contact's connected consultation with the transfer target, if there is one.
-    fn consulted(
+    fn connected_consultation(
         &self,
         slot: Slot<Contact>,
         to: Slot<Queue>,
         agent: Option<&AgentId>,
     ) -> Option<Slot<Contact>> {
-        let details = self.contacts.get(slot).details.as_deref().filter(|_| self.goes_by(3))?;
+        let details =
+            self.contacts.get(slot).details.as_deref().filter(|_| self.supports_level(3))?;
         details.consults.iter().find_map(|consult| {
             let consult = self.contacts.find(consult.as_str())?;
             let asked = self.contacts.get(consult);
@@ -243,11 +256,16 @@ impl Centre {
 
     /// Completes a consultative transfer as an already accepted offer, so that the customer is
     /// requeued if bridging fails.
-    fn hand_to_colleague(&mut self, slot: Slot<Contact>, with: Engagement, consult: Slot<Contact>) {
+    fn complete_consult_transfer(
+        &mut self,
+        slot: Slot<Contact>,
+        with: Engagement,
+        consult: Slot<Contact>,
+    ) {
         let asked = self.contacts.get(consult);
         let queue = asked.queue;
         let Some(colleague) = asked.stage.engagement().map(|with| with.agent) else { return };
-        self.leave_agent(slot, with, queue);
+        self.detach_for_transfer(slot, with, queue);
         self.finish_talk(consult);
         self.close(consult, Ending::Handled);
         let reason = named(colleague, slot, view!(self));
@@ -262,7 +280,7 @@ impl Centre {
 
     /// Returns an agent's wrap-up time for a contact of `queue`.
     pub(crate) fn wrap_up_time(&self, agent: Slot<Agent>, queue: Slot<Queue>) -> Millis {
-        self.agents.get(agent).wrap_up_in(self.queues.get(queue))
+        self.agents.get(agent).wrap_up_for(self.queues.get(queue))
     }
 
     /// Starts a transferring agent's wrap-up, if the queue has one and the agent is logged in. The
@@ -270,7 +288,7 @@ impl Centre {
     fn begin_wrap_up(&mut self, slot: Slot<Contact>, with: Engagement, from: Slot<Queue>) {
         let queue = &self.queues.get(from).config;
         let agent_is_there = self.agents.get(with.agent).live_session().is_some();
-        let is_due = self.goes_by(3) && self.is_customer(slot) && agent_is_there;
+        let is_due = self.supports_level(3) && self.is_customer(slot) && agent_is_there;
         let wrap_up = self.wrap_up_time(with.agent, from);
         if !is_due || wrap_up == Millis::ZERO {
             return;
@@ -284,7 +302,7 @@ impl Centre {
             site: self.sites.get(with.site).id().clone(),
             medium,
             since: self.event_time(slot),
-            deadline: self.attended_in(wrap_up),
+            deadline: self.attended_time_after(wrap_up),
             outgoing: contact.channel == Channel::Outgoing && contact.transfers == 1,
         };
         self.passed_on.insert(with.token, with.agent);
@@ -292,7 +310,7 @@ impl Centre {
         agent.passed_on.push(passed_on);
         agent.load[medium.index()] += 1;
         let agent = agent.id().clone();
-        self.tell_contact(slot, ContactEvent::WrapUpStarted { agent });
+        self.emit_contact_event(slot, ContactEvent::WrapUpStarted { agent });
     }
 
     /// Ends the wrap-up of a transferred contact.
@@ -310,17 +328,17 @@ impl Centre {
         if let Some(earlier) = self.earlier(&passed_on.contact, token) {
             earlier.wrap_up.0 = earlier.wrap_up.0.saturating_add(spent.0);
             if let Some(contact) = self.contacts.find(passed_on.contact.as_str()) {
-                self.note_way(contact, None, Happened::WrappedUp(agent));
+                self.append_history(contact, None, Happened::WrappedUp(agent));
             }
         } else {
-            self.tally_wrap_up(&agent, &passed_on, spent);
+            self.add_wrap_up_stats(&agent, &passed_on, spent);
         }
-        self.tell_agent(slot, AgentEvent::WrapUpEnded { contact: passed_on.contact });
-        self.has_less(slot);
+        self.emit_agent_event(slot, AgentEvent::WrapUpEnded { contact: passed_on.contact });
+        self.on_contact_released(slot);
     }
 
     /// Adds a wrap-up directly to the interval statistics because its contact has already closed.
-    fn tally_wrap_up(&mut self, agent: &AgentId, passed_on: &PassedOn, spent: Millis) {
+    fn add_wrap_up_stats(&mut self, agent: &AgentId, passed_on: &PassedOn, spent: Millis) {
         let PassedOn { contact, token, queue, site, medium, outgoing, .. } = passed_on;
         let closed = self.closed.find(contact).filter(|closed| closed.seq.0 < token.0);
         // A wrap-up may outlast the memory of closed contacts.
@@ -360,7 +378,7 @@ impl Centre {
 
     /// Applies an agent's wrap-up command for a transferred contact. Returns `None` for any other
     /// command.
-    pub(crate) fn wrap_up_command(
+    pub(crate) fn apply_wrap_up_command(
         &mut self,
         principal: &PrincipalId,
         session: Option<SessionEpoch>,
@@ -369,12 +387,12 @@ impl Centre {
         let said = said(command)?;
         let (contact, token) = command.subject();
         let agent = *self.passed_on.get(&token)?;
-        self.fire_overdue_of(Owner::Agent, agent.index());
+        self.fire_overdue_of(DeadlineOwner::Agent, agent.index());
         let mut passed_on = self.agents.get(agent).passed_on.iter();
         passed_on.find(|passed_on| passed_on.token == token && passed_on.contact == *contact)?;
         let noted = self
-            .check_desk(principal, session, agent)
-            .and_then(|()| self.note_said(contact, token, said));
+            .check_agent_session(principal, session, agent)
+            .and_then(|()| self.record_agent_input(contact, token, said));
         if let Err(rejection) = noted {
             return Some(Err(rejection));
         }
@@ -385,7 +403,7 @@ impl Centre {
     }
 
     /// Records an agent's input for a transferred contact whose wrap-up has ended or was skipped.
-    pub(crate) fn note_late(
+    pub(crate) fn record_late_input(
         &mut self,
         principal: &PrincipalId,
         session: Option<SessionEpoch>,
@@ -395,26 +413,29 @@ impl Centre {
         let (contact, token) = command.subject();
         if let Some(said) = said(command).filter(|said| *said != Said::default()) {
             if let Some(agent) = self.agents.find(agent.as_str()) {
-                self.check_desk(principal, session, agent)?;
+                self.check_agent_session(principal, session, agent)?;
             }
-            self.note_said(contact, token, said)?;
+            self.record_agent_input(contact, token, said)?;
         }
         Ok(Reply::Done)
     }
 
     /// Records the last agent's input for a closed contact. Retries look the same as new input
     /// here; the records distinguish them.
-    pub(crate) fn note_after_close(&mut self, command: &WorkCommand) -> Result<(), Rejection> {
+    pub(crate) fn record_input_after_close(
+        &mut self,
+        command: &WorkCommand,
+    ) -> Result<(), Rejection> {
         let (contact, token) = command.subject();
         match said(command) {
-            Some(said) => self.note_said(contact, token, said),
+            Some(said) => self.record_agent_input(contact, token, said),
             None => Ok(()),
         }
     }
 
     /// Records an agent's input for a transferred contact, leaving omitted fields unchanged. Input
     /// for a closed contact goes only to the records.
-    fn note_said(
+    fn record_agent_input(
         &mut self,
         id: &ContactId,
         token: OfferToken,
@@ -439,7 +460,11 @@ impl Centre {
     }
 
     /// Returns the contact that an agent has or had under `token`, or `None` if it is closed.
-    pub(super) fn offered_by(&self, id: &ContactId, token: OfferToken) -> Option<Slot<Contact>> {
+    pub(super) fn contact_for_token(
+        &self,
+        id: &ContactId,
+        token: OfferToken,
+    ) -> Option<Slot<Contact>> {
         let slot = self.contacts.find(id.as_str())?;
         // The id may have been reused by a contact that arrived after the offer.
         (self.contacts.get(slot).seq.0 <= token.0).then_some(slot)
@@ -447,12 +472,12 @@ impl Centre {
 
     /// Returns a transferring agent's part in a contact, or `None` if the contact is closed.
     fn earlier(&mut self, id: &ContactId, token: OfferToken) -> Option<&mut Earlier> {
-        let slot = self.offered_by(id, token)?;
+        let slot = self.contact_for_token(id, token)?;
         Some(self.contacts.get_mut(slot).earlier_mut(token))
     }
 
     /// Returns the total wrap-up time so far of the agents who transferred a contact.
-    pub(crate) fn wrap_up_of(&self, earlier: &[Earlier]) -> Millis {
+    pub(crate) fn total_wrap_up(&self, earlier: &[Earlier]) -> Millis {
         let goes_on = |token: &OfferToken| {
             let mut passed_on = self.agents.get(*self.passed_on.get(token)?).passed_on.iter();
             let passed_on = passed_on.find(|passed_on| passed_on.token == *token)?;

@@ -18,7 +18,7 @@ use crate::voucher::{Voucher, limits_in_order};
 impl Centre {
     /// Stores an IdP assertion for a user. For a new user, also scans all assertions to remove
     /// expired ones.
-    pub(super) fn vouch(
+    pub(super) fn put_idp_assertion(
         &mut self,
         principal: PrincipalId,
         roles: Roles,
@@ -26,7 +26,7 @@ impl Centre {
         until: LogTime,
     ) -> Outcome {
         let limits = limits_in_order(limits)?;
-        let lasting = self.lasting_roles_of(&principal);
+        let lasting = self.permanent_roles(&principal);
         if lasting.any_of(OF_MACHINES) {
             // The IdP must not be able to impersonate a machine principal.
             let owner = principal.as_str().into();
@@ -38,7 +38,7 @@ impl Centre {
         if self.is_revoked(&principal) {
             return Err(Rejection::IdentityRevoked { principal: principal.as_str().into() });
         }
-        let now = self.certificates_now();
+        let now = self.certificate_time();
         if until <= now {
             let (value, min, max) = (until.0, now.0.saturating_add(1), STAMP_MAX);
             return Err(Rejection::OutOfRange { what: "end of a session", value, min, max });

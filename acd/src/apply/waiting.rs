@@ -12,7 +12,7 @@ use crate::event::{ContactEvent, OverflowCause};
 use crate::ids::{AgentId, PrincipalId};
 use crate::limits;
 use crate::matching::fit::DemandKey;
-use crate::matching::{View, view};
+use crate::matching::{MatchView, view};
 use crate::metrics::QueueCounters;
 use crate::queue::Queue;
 use crate::record::{Outcome, TurnedAway};
@@ -26,14 +26,14 @@ impl Centre {
         if self.is_held(slot) {
             return;
         }
-        self.reach_step(slot);
-        self.reach_spill(slot);
+        self.advance_step(slot);
+        self.spill_if_due(slot);
         let line = self.agent_to_wait_for(slot);
         let contact = self.contacts.get(slot);
         let (place, review) = (contact.place(), self.next_review(contact));
         let shared = match line {
             Some(agent) => {
-                self.matcher.enter_for(slot, place, agent);
+                self.matcher.enqueue_for_agent(slot, place, agent);
                 None
             }
             None => {
@@ -60,7 +60,7 @@ impl Centre {
     }
 
     /// Re-evaluates a waiting contact's demand.
-    pub(crate) fn wait_anew(&mut self, slot: Slot<Contact>) {
+    pub(crate) fn refresh_demand(&mut self, slot: Slot<Contact>) {
         self.stop_waiting(slot);
         self.wait(slot);
     }
@@ -68,14 +68,14 @@ impl Centre {
     /// Requeues a contact at its position after an offer ends or a scheduled or stranded contact
     /// resumes, unless its maximum wait has expired.
     pub(crate) fn return_to_queue(&mut self, slot: Slot<Contact>) {
-        self.keep_no_longer(slot);
+        self.unmark_kept(slot);
         let contact = self.contacts.get_mut(slot);
         contact.stage = Stage::Queued;
         if mutated!(self, ArrivalResetOnRequeue) {
             contact.effective = self.clocks.now.0 as i64;
         }
         if self.clocks.attended() >= contact.wait_deadline {
-            return self.give_up_waiting(slot, false);
+            return self.on_max_wait(slot, false);
         }
         if self.is_held(slot) {
             return;
@@ -84,7 +84,7 @@ impl Centre {
             return self.strand(slot);
         }
         let queue = self.queues.get(self.contacts.get(slot).queue).id().clone();
-        self.tell_contact(slot, ContactEvent::Queued { queue });
+        self.emit_contact_event(slot, ContactEvent::Queued { queue });
         self.wait(slot);
     }
 
@@ -97,7 +97,7 @@ impl Centre {
     /// Returns whether the contact needs an ingress that is gone.
     pub(crate) fn lacks_ingress(&self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get(slot);
-        contact.channel.needs_ingress() && self.is_gone(&contact.ingress)
+        contact.channel.needs_ingress() && self.is_ingress_detached(&contact.ingress)
     }
 
     /// Returns a contact's current demand.
@@ -112,7 +112,7 @@ impl Centre {
     /// Only a step moves a contact forward, always with an event, and nothing moves it back. Steps
     /// restart in another queue while the effective arrival is kept, so head starts accumulate
     /// across queues.
-    fn reach_step(&mut self, slot: Slot<Contact>) {
+    fn advance_step(&mut self, slot: Slot<Contact>) {
         let contact = self.contacts.get(slot);
         let next = usize::from(contact.step) + 1;
         let config = &self.queues.get(contact.queue).config;
@@ -131,16 +131,19 @@ impl Centre {
             let from = contact.effective;
             let to = from.saturating_sub_unsigned(step.head_start.0);
             contact.effective = to;
-            self.tell_contact(slot, ContactEvent::StepReached { step: number });
+            self.emit_contact_event(slot, ContactEvent::StepReached { step: number });
             if from != to {
-                self.tell_contact(slot, ContactEvent::PlaceChanged { from, to, step: number });
+                self.emit_contact_event(
+                    slot,
+                    ContactEvent::PlaceChanged { from, to, step: number },
+                );
             }
         }
     }
 
     /// In a local-first queue, lets a contact spill to other sites after `spill_after`, or
     /// immediately if its own site is out of service.
-    fn reach_spill(&mut self, slot: Slot<Contact>) {
+    fn spill_if_due(&mut self, slot: Slot<Contact>) {
         let contact = self.contacts.get(slot);
         let SitePolicy::LocalFirst { spill_after } =
             self.queues.get(contact.queue).config.site_policy
@@ -151,7 +154,7 @@ impl Centre {
         let own_is_out = self.sites.get(contact.site).state.is_out();
         if !contact.spilled && (waited >= spill_after || own_is_out) {
             self.contacts.get_mut(slot).spilled = true;
-            self.tell_contact(slot, ContactEvent::Spilled);
+            self.emit_contact_event(slot, ContactEvent::Spilled);
         }
     }
 
@@ -172,7 +175,7 @@ impl Centre {
         });
         if found.is_none() {
             self.contacts.get_mut(slot).preferred = None;
-            self.tell_contact(slot, ContactEvent::PreferredGivenUp { agent: id });
+            self.emit_contact_event(slot, ContactEvent::PreferredGivenUp { agent: id });
         }
         found
     }
@@ -212,11 +215,19 @@ impl Centre {
         let preferred = contact.preferred.as_ref().map(|p| p.until.max(soonest));
         let cool_downs = contact.past_offers.iter().filter_map(|o| o.excluded_until);
         let cool_down = cool_downs.filter(|until| *until > now).min();
-        [step, spill, preferred, cool_down, self.last_call(contact)].into_iter().flatten().min()
+        [step, spill, preferred, cool_down, self.callback_cutoff(contact)]
+            .into_iter()
+            .flatten()
+            .min()
     }
 
     /// Sets a contact's preferred agent, for whom it waits until `until` at the latest.
-    pub(crate) fn prefer(&mut self, slot: Slot<Contact>, agent: AgentId, until: LogTime) {
+    pub(crate) fn set_preferred_agent(
+        &mut self,
+        slot: Slot<Contact>,
+        agent: AgentId,
+        until: LogTime,
+    ) {
         self.contacts.get_mut(slot).preferred = Some(Box::new(Preferred { agent, until }));
     }
 
@@ -224,25 +235,26 @@ impl Centre {
     pub(crate) fn wait_deadline(&self, queue: Slot<Queue>, channel: Channel) -> AttendedTime {
         let longest = self.queues.get(queue).config.wait_max;
         let none = longest == Millis::ZERO || channel == Channel::Callback;
-        self.attended_in(if none { limits::DURATION_MAX } else { longest })
+        self.attended_time_after(if none { limits::DURATION_MAX } else { longest })
     }
 
     /// Handles a contact that has reached its queue's maximum wait.
-    pub(crate) fn give_up_waiting(&mut self, slot: Slot<Contact>, in_place: bool) {
+    pub(crate) fn on_max_wait(&mut self, slot: Slot<Contact>, in_place: bool) {
         if in_place {
             self.stop_waiting(slot);
         }
         let contact = self.contacts.get(slot);
         let config = self.queues.get(contact.queue).config.clone();
         let channel = contact.waits_as();
-        let is_closed = self.goes_by(3) && self.obstacle(contact.queue) == Some(TurnedAway::Closed);
+        let is_closed = self.supports_level(3)
+            && self.rejection_cause(contact.queue) == Some(TurnedAway::Closed);
         let rule = match &config.overflow {
             Overflow::Reject if is_closed => &config.closed,
             rule => rule,
         };
         // Fallback in case the overflow queue is closed too.
         let called_back =
-            is_closed && config.closed == Overflow::Callback && self.may_be_called_back(slot);
+            is_closed && config.closed == Overflow::Callback && self.is_callback_eligible(slot);
         match rule {
             Overflow::Queue(other) => {
                 let takes = |q: &Slot<Queue>| self.queues.get(*q).config.channels.contains(channel);
@@ -250,21 +262,21 @@ impl Centre {
                     Some(other) => {
                         let from = self.contacts.get(slot).queue;
                         let admission = self.admit_from(from, other, channel);
-                        if let Admission::Nowhere(_) = admission {
-                            return self.wait_no_longer(slot, called_back);
+                        if let Admission::NotAdmitted(_) = admission {
+                            return self.end_expired_wait(slot, called_back);
                         }
-                        self.go_through(slot, other, OverflowCause::WaitedTooLong, admission);
+                        self.apply_admission(slot, other, OverflowCause::WaitedTooLong, admission);
                         self.return_to_queue(slot);
                     }
-                    None => self.wait_no_longer(slot, called_back),
+                    None => self.end_expired_wait(slot, called_back),
                 }
             }
-            Overflow::Callback => self.wait_no_longer(slot, self.may_be_called_back(slot)),
-            Overflow::Reject => self.wait_no_longer(slot, false),
+            Overflow::Callback => self.end_expired_wait(slot, self.is_callback_eligible(slot)),
+            Overflow::Reject => self.end_expired_wait(slot, false),
         }
     }
 
-    fn wait_no_longer(&mut self, slot: Slot<Contact>, called_back: bool) {
+    fn end_expired_wait(&mut self, slot: Slot<Contact>, called_back: bool) {
         if called_back {
             self.become_callback(slot, Some(OverflowCause::WaitedTooLong));
             self.return_to_queue(slot);
@@ -291,7 +303,7 @@ impl Centre {
             to: self.queues.get(to).id().clone(),
             cause,
         };
-        self.tell_contact(slot, event);
+        self.emit_contact_event(slot, event);
     }
 
     /// Updates the counts and fields for an unanswered contact that changes queue.
@@ -316,7 +328,7 @@ impl Centre {
     }
 
     /// Returns whether the contact can become a callback in its queue. Consultations never can.
-    pub(crate) fn may_be_called_back(&self, slot: Slot<Contact>) -> bool {
+    pub(crate) fn is_callback_eligible(&self, slot: Slot<Contact>) -> bool {
         let contact = self.contacts.get(slot);
         let config = &self.queues.get(contact.queue).config;
         can_become_callback(config, contact.waits_as()) && self.is_customer(slot)
@@ -343,7 +355,7 @@ impl Centre {
         contact.channel = Channel::Callback;
         contact.wait_deadline = deadline;
         let site = contact.site;
-        if self.goes_by(3) {
+        if self.supports_level(3) {
             let callback = Callback { had_called: true, ..Callback::default() };
             let origin = Origin { channel: came_as, site: self.sites.get(site).id().clone() };
             let details = self.contacts.get_mut(slot).details_mut();
@@ -354,13 +366,13 @@ impl Centre {
         let count = |c: &mut QueueCounters| c.become_callback(cause.is_some());
         self.queues.get_mut(queue).metrics.count(now, settings, count);
         self.sites.get_mut(site).metrics.count(now, settings, count);
-        self.tell_contact(slot, ContactEvent::BecameCallback { cause });
+        self.emit_contact_event(slot, ContactEvent::BecameCallback { cause });
         self.calls.add(slot, self.contacts.get(slot));
-        self.leaves_line(slot);
+        self.on_customer_disconnected(slot);
     }
 
     /// Returns whether an ingress had streams and has none now.
-    pub(crate) fn is_gone(&self, ingress: &PrincipalId) -> bool {
+    pub(crate) fn is_ingress_detached(&self, ingress: &PrincipalId) -> bool {
         self.ingresses.get(ingress).is_some_and(|nodes| nodes.is_empty())
     }
 }

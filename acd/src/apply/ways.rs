@@ -17,11 +17,16 @@ use crate::way::{CarryOver, Happened, Moment, Passage};
 impl Centre {
     /// Appends an event to a contact's history. `first` is the contact's previous queue, if it has
     /// just left one.
-    pub(crate) fn note_way(&mut self, slot: Slot<Contact>, first: Option<QueueId>, what: Happened) {
-        if !self.goes_by(3) {
+    pub(crate) fn append_history(
+        &mut self,
+        slot: Slot<Contact>,
+        first: Option<QueueId>,
+        what: Happened,
+    ) {
+        if !self.supports_level(3) {
             return;
         }
-        self.clamp_way(slot);
+        self.clamp_history(slot);
         let contact = self.contacts.get(slot);
         let queue = contact.queue;
         let after = self.event_time(slot).since(contact.arrived);
@@ -35,7 +40,7 @@ impl Centre {
             }
         });
         if contact.way.is_full() {
-            self.record_first_moments(slot);
+            self.flush_history_chunk(slot);
         }
         let way = &mut self.contacts.get_mut(slot).way;
         first.into_iter().for_each(|first| way.note(first));
@@ -43,7 +48,7 @@ impl Centre {
     }
 
     /// Keeps a contact's history in order before a backdated event is added to it.
-    pub(super) fn clamp_way(&mut self, slot: Slot<Contact>) {
+    pub(super) fn clamp_history(&mut self, slot: Slot<Contact>) {
         if let Some(at) = self.backdated_time(slot) {
             let contact = self.contacts.get_mut(slot);
             contact.way.clamp_to(at.since(contact.arrived));
@@ -52,7 +57,7 @@ impl Centre {
 
     /// Moves the oldest events of a full history to the records as a history chunk, and counts them
     /// now.
-    fn record_first_moments(&mut self, slot: Slot<Contact>) {
+    fn flush_history_chunk(&mut self, slot: Slot<Contact>) {
         let moments = self.contacts.get_mut(slot).way.take_first();
         let contact = self.contacts.get(slot);
         let known = contact.details.as_ref().and_then(|details| details.origin.clone());
@@ -81,10 +86,10 @@ impl Centre {
         };
         let target = |queue: &QueueId| target_of(&self.queues, queue);
         passage.targets = passage.queues().into_iter().map(target).collect();
-        let (now, knows_closed) = (self.clocks.now, self.goes_by(4));
-        Arc::make_mut(&mut self.tally).add_passage_by(&passage, now, knows_closed);
+        let (now, knows_closed) = (self.clocks.now, self.supports_level(4));
+        Arc::make_mut(&mut self.tally).add_chunk_with(&passage, now, knows_closed);
         let contact = self.contacts.get_mut(slot);
-        contact.way.note_passage(&passage);
+        contact.way.summarise_chunk(&passage);
         let contact = contact.id.clone();
         self.passages.push(Amendment { contact, what: Amended::Passage(Box::new(passage)) });
     }

@@ -64,7 +64,7 @@ impl Centre {
         let there = self.queues.by_key(queue.config.id.as_str()).map(|queue| &queue.card);
         match queue.card == CardRules::default() || there == Some(&queue.card) {
             true => Ok(()),
-            false => self.require_any(principal, Roles::of(&[Role::Admin])),
+            false => self.require_any_role(principal, Roles::of(&[Role::Admin])),
         }
     }
 
@@ -78,7 +78,7 @@ impl Centre {
         let (id, options) = (config.id.clone(), options.normalise()?);
         let slot = self.configure_calendar(config, expected)?;
         let calendar = self.calendars.get_mut(slot);
-        calendar.options = options.or_later_of(take(&mut calendar.options), rules);
+        calendar.options = options.with_newer_fields(take(&mut calendar.options), rules);
         let revision = calendar.revision;
         self.put_timetable(Some(id.clone()), timetable)?;
         self.revised(ObjectKind::Calendar, id.as_str(), revision)
@@ -97,7 +97,7 @@ impl Centre {
         let slot = self.configure_queue(config, expected)?;
         let queue = self.queues.get_mut(slot);
         (queue.callbacks, queue.recording, queue.card) = (callbacks, recording, card);
-        queue.options = options.or_later_of(take(&mut queue.options), rules);
+        queue.options = options.with_newer_fields(take(&mut queue.options), rules);
         let (id, revision) = (queue.id().clone(), queue.revision);
         self.revised(ObjectKind::Queue, id.as_str(), revision)
     }
@@ -115,7 +115,7 @@ impl Centre {
         self.change_phone(slot, |agent| agent.phone = phone.map(Box::new));
         let agent = self.agents.get_mut(slot);
         agent.teams = teams;
-        agent.options = options.or_later_of(take(&mut agent.options), rules);
+        agent.options = options.with_newer_fields(take(&mut agent.options), rules);
         let (id, revision) = (agent.id().clone(), agent.revision);
         self.revised(ObjectKind::Agent, id.as_str(), revision)
     }
@@ -131,7 +131,7 @@ impl Centre {
         let slot = self.configure_principal(&id, roles, site, expected)?;
         let principal = self.principals.get_mut(slot);
         principal.scope = scope;
-        principal.options = options.or_later_of(take(&mut principal.options), rules);
+        principal.options = options.with_newer_fields(take(&mut principal.options), rules);
         let revision = principal.revision;
         self.revised(ObjectKind::Principal, id.as_str(), revision)
     }
@@ -152,7 +152,7 @@ impl Centre {
             (centre.settings, centre.retention, centre.provider) = (config, keep, provider);
             centre.customer_attributes = attributes;
             let there = take(&mut centre.settings_options);
-            centre.settings_options = options.or_later_of(there, rules);
+            centre.settings_options = options.with_newer_fields(there, rules);
             Ok(())
         })
     }

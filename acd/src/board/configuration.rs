@@ -84,10 +84,10 @@ impl Configuration {
     pub fn wholes(self) -> impl Iterator<Item = (Object, Revision)> + Send + 'static {
         let Self { sites, skills, calendars, queues, agents, principals, .. } = self;
         let Self { settings: (settings, revision), timetables, choices, .. } = self;
-        let sites = each(&sites, |s| (s.whole().into(), s.revision));
-        let queues = each(&queues, |q| (q.whole().into(), q.revision));
+        let sites = map_eagerly(&sites, |s| (s.whole().into(), s.revision));
+        let queues = map_eagerly(&queues, |q| (q.whole().into(), q.revision));
         // An agent's lists stay shared until the agent is yielded.
-        let agents = each(&agents, |a| {
+        let agents = map_eagerly(&agents, |a| {
             let Agent { config, phone, teams, options, revision, .. } = a;
             (config.clone(), phone.clone(), teams.clone(), options.clone(), *revision)
         });
@@ -95,9 +95,9 @@ impl Configuration {
             let (config, phone) = (config.to_config(), phone.map(|phone| *phone));
             (WholeAgent { config, phone, teams, options }.into(), revision)
         });
-        let skills = later(skills, |s| (s.whole().into(), s.revision));
-        let calendars = later(calendars, move |c| (c.whole(&timetables).into(), c.revision));
-        let principals = later(principals, |p| (p.whole().into(), p.revision));
+        let skills = map_lazily(skills, |s| (s.whole().into(), s.revision));
+        let calendars = map_lazily(calendars, move |c| (c.whole(&timetables).into(), c.revision));
+        let principals = map_lazily(principals, |p| (p.whole().into(), p.revision));
         let choices = choices.into_values().map(|entry| (entry.whole().into(), entry.revision));
         sites
             .into_iter()
@@ -143,11 +143,11 @@ fn by_id<T: Entity>(table: &Fork<T>) -> Vec<Slot<T>> {
 }
 
 /// Maps a table eagerly. For tables that change constantly.
-fn each<T: Entity, O>(table: &Fork<T>, object: impl Fn(&T) -> O) -> Vec<O> {
+fn map_eagerly<T: Entity, O>(table: &Fork<T>, object: impl Fn(&T) -> O) -> Vec<O> {
     by_id(table).into_iter().map(|slot| object(table.get(slot))).collect()
 }
 
 /// Maps a table lazily. For tables that rarely change.
-fn later<T: Entity, O>(table: Fork<T>, object: impl Fn(&T) -> O) -> impl Iterator<Item = O> {
+fn map_lazily<T: Entity, O>(table: Fork<T>, object: impl Fn(&T) -> O) -> impl Iterator<Item = O> {
     by_id(&table).into_iter().map(move |slot| object(table.get(slot)))
 }

@@ -9,7 +9,7 @@ use crate::queue::Queue;
 use crate::time::{LogTime, Millis};
 
 /// A conversation is long at this multiple of its queue's average handle time today.
-const AVERAGES: u64 = 3;
+const LONG_AHT_FACTOR: u64 = 3;
 /// The longest hold that customers usually tolerate.
 const HOLD_MAX: Millis = Millis::minutes(2);
 /// The longest usual break, which is a meal break.
@@ -35,11 +35,11 @@ impl Doing {
             Self::Talking | Self::Writing => {
                 let Pace { today, .. } = pace()?;
                 let average = today.aht_ms().scaled(1).filter(|_| today.handled >= JUDGED_MIN)?;
-                Some(Millis(average.saturating_mul(AVERAGES)))
+                Some(Millis(average.saturating_mul(LONG_AHT_FACTOR)))
             }
-            Self::Connecting => near(pace()?.connect),
-            Self::Ringing => near(pace()?.ring),
-            Self::WrapUp => near(pace()?.wrap_up),
+            Self::Connecting => warning_threshold(pace()?.connect),
+            Self::Ringing => warning_threshold(pace()?.ring),
+            Self::WrapUp => warning_threshold(pace()?.wrap_up),
             Self::OnHold => Some(HOLD_MAX),
             Self::NotReady => Some(BREAK_MAX),
             Self::Ready | Self::Unreachable | Self::Offline => None,
@@ -55,7 +55,7 @@ impl Board {
         let pace = |queue: &Queue| Pace {
             ring: queue.config.offer_timeout,
             connect: queue.config.connect_timeout,
-            wrap_up: agent.wrap_up_in(queue),
+            wrap_up: agent.wrap_up_for(queue),
             today: queue.metrics.today_at(self.now, &self.settings),
         };
         let after = doing.long_after(|| self.queue_of(agent, (doing, since)).map(pace))?;
@@ -74,6 +74,6 @@ impl Board {
 }
 
 /// Returns three quarters of `limit`, or `None` if there is no limit.
-fn near(limit: Millis) -> Option<Millis> {
+fn warning_threshold(limit: Millis) -> Option<Millis> {
     (limit > Millis::ZERO).then_some(Millis(limit.0 / 4 * 3))
 }

@@ -15,31 +15,31 @@ impl Board {
     /// An unknown id is returned unchanged, and an ambiguous name is followed by the id. Scans all
     /// agents twice.
     pub fn names_of_agents(&self, ids: &[String]) -> Vec<String> {
-        names(ids, &|| {
+        resolve_names(ids, &|| {
             Box::new(self.agents().map(|agent| (agent.id().as_str(), agent.name().as_str())))
         })
     }
 
     /// Like `names_of_agents`, for queues.
     pub fn names_of_queues(&self, ids: &[String]) -> Vec<String> {
-        names(ids, &|| {
+        resolve_names(ids, &|| {
             Box::new(self.queues.iter().map(|it| (it.id().as_str(), it.config.name.as_str())))
         })
     }
 
     /// Like `names_of_agents`, for sites.
     pub fn names_of_sites(&self, ids: &[String]) -> Vec<String> {
-        names(ids, &|| {
+        resolve_names(ids, &|| {
             Box::new(self.sites.iter().map(|it| (it.id().as_str(), it.config.name.as_str())))
         })
     }
 }
 
 /// An iterator over `(id, name)` pairs.
-type Named<'a> = Box<dyn Iterator<Item = (&'a str, &'a str)> + 'a>;
+type IdNamePairs<'a> = Box<dyn Iterator<Item = (&'a str, &'a str)> + 'a>;
 
 /// Resolves `ids` to names. `all` yields every existing id with its name.
-fn names<'a>(ids: &[String], all: &dyn Fn() -> Named<'a>) -> Vec<String> {
+fn resolve_names<'a>(ids: &[String], all: &dyn Fn() -> IdNamePairs<'a>) -> Vec<String> {
     if ids.is_empty() {
         return Vec::new();
     }
@@ -67,6 +67,9 @@ mod tests {
     fn id_is_shown_only_for_missing_or_ambiguous_names() {
         let all = [("anna", "Anna"), ("ivan", "Ivan"), ("ivan-2", "Ivan"), ("olha", "Olha")];
         let ids = ["ivan-2", "olena", "anna"].map(str::to_owned);
-        assert_eq!(names(&ids, &|| Box::new(all.into_iter())), ["Ivan (ivan-2)", "olena", "Anna"]);
+        assert_eq!(
+            resolve_names(&ids, &|| Box::new(all.into_iter())),
+            ["Ivan (ivan-2)", "olena", "Anna"]
+        );
     }
 }

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use super::{AgentTally, Board};
 use crate::agent::Presence;
 use crate::contact::{Contact, QueuePosition, Stage};
-use crate::estimate::{ExpectedWait, by_queue_length};
+use crate::estimate::{ExpectedWait, estimate_by_queue_length};
 use crate::ids::{CalendarId, QueueId};
 use crate::metrics::{Block, OutgoingCounters, QueueCounters};
 use crate::queue::Queue;
@@ -63,7 +63,7 @@ pub struct QueueLately<'a> {
 
 /// Accumulator for one queue's row.
 #[derive(Clone, Copy, Default)]
-struct Count {
+struct QueueAccumulator {
     waiting: u32,
     offered: u32,
     connected: u32,
@@ -76,7 +76,7 @@ struct Count {
     ready: u64,
 }
 
-impl Count {
+impl QueueAccumulator {
     fn add(&mut self, contact: &Contact, waited: Millis) {
         match contact.stage {
             Stage::Scheduled { .. } => {}
@@ -101,7 +101,7 @@ impl Board {
     /// contacts.
     pub fn queue_rows(&self, only: Option<&QueueId>) -> Vec<QueueRow<'_>> {
         let wanted = |queue: &Queue| only.is_none_or(|id| queue.id() == id);
-        let mut counts = vec![Count::default(); self.queues.slots_max()];
+        let mut counts = vec![QueueAccumulator::default(); self.queues.slots_max()];
         let by_id: BTreeMap<_, _> =
             self.queues.slots().map(|slot| (self.queue(slot).id(), slot)).collect();
         for contact in self.customers() {
@@ -173,9 +173,17 @@ impl Board {
         end
     }
 
-    fn queue_row<'a>(&'a self, queue: &'a Queue, count: Count) -> QueueRow<'a> {
-        let Count { waiting, offered, connected, stranded, oldest_wait, first, agents, ready } =
-            count;
+    fn queue_row<'a>(&'a self, queue: &'a Queue, count: QueueAccumulator) -> QueueRow<'a> {
+        let QueueAccumulator {
+            waiting,
+            offered,
+            connected,
+            stranded,
+            oldest_wait,
+            first,
+            agents,
+            ready,
+        } = count;
         let metrics = queue.metrics.at(self.now, &self.settings);
         let calendar = queue.config.calendar.as_ref();
         let calendar = calendar.and_then(|id| self.calendars.iter().find(|c| c.config.id == *id));
@@ -198,7 +206,7 @@ impl Board {
             outgoing: queue.outgoing.as_ref().map(|block| block.at(self.now, &self.settings)),
             expected: ExpectedWait {
                 head_of_line: first.map(|(_, waited)| waited),
-                queue_length: by_queue_length(&metrics.today, u64::from(waiting), ready),
+                queue_length: estimate_by_queue_length(&metrics.today, u64::from(waiting), ready),
             },
         }
     }

@@ -41,7 +41,7 @@ pub struct SiteRow<'a> {
 }
 
 #[derive(Clone, Copy, Default)]
-struct Count {
+struct SiteAccumulator {
     agents: AgentTally,
     busy: BusyTally,
     waiting: u32,
@@ -59,7 +59,7 @@ impl Board {
     /// Like `site_rows`, counting only agents and contacts within `scope`. Counters cannot be
     /// filtered, so they are omitted for sites outside the scope.
     pub fn site_rows_within(&self, scope: &Scope) -> Vec<SiteRow<'_>> {
-        let mut counts = vec![Count::default(); self.sites.slots_max()];
+        let mut counts = vec![SiteAccumulator::default(); self.sites.slots_max()];
         // Keyed by media site, then by agent site.
         let mut carried = BTreeMap::<Slot<Site>, BTreeMap<Slot<Site>, u32>>::new();
         for contact in self.contacts().filter(|contact| self.covers(scope, contact)) {
@@ -87,13 +87,13 @@ impl Board {
             count.busy.add(self.doing(agent).0);
             let mut metrics = agent.metrics;
             let (handling, available) = agent.spent(self.now);
-            metrics.count(self.now, &self.settings, |c| c.spend(handling, available));
+            metrics.count(self.now, &self.settings, |c| c.add_agent_time(handling, available));
             count.handling = count.handling.saturating_add(metrics.today.handling_ms);
             count.available = count.available.saturating_add(metrics.today.available_ms);
         }
         let rows = slots.iter().map(|slot| {
             let site = self.site(*slot);
-            let Count { agents, busy, waiting, engaged, handling, available } =
+            let SiteAccumulator { agents, busy, waiting, engaged, handling, available } =
                 counts[slot.index()];
             let counted = scope.has_site(site.id()).then_some(&site.metrics);
             let carriers = carried.get(slot).into_iter().flatten();

@@ -3,7 +3,7 @@
 //!
 //! An agent is on duty if ready, or due to be ready after a call. A queue whose agents are all
 //! talking is therefore busy, while one whose agents have all missed a call is unserved. An agent
-//! does not serve a customer that they have declined. "Soon" is [`SOON`]: each customer is
+//! does not serve a customer that they have declined. "Soon" is [`LOOKAHEAD`]: each customer is
 //! evaluated with the demand it will have by then.
 //!
 //! Only real-time contacts count: calls, chats and due callbacks, even in a queue that has since
@@ -31,21 +31,21 @@ use crate::table::{Find, Index, Slot};
 use crate::time::{LogTime, Millis};
 
 /// Steps, cool-down ends and overflows within this time are treated as having happened.
-const SOON: Millis = Millis::minutes(1);
+const LOOKAHEAD: Millis = Millis::minutes(1);
 /// Number of candidate agents to find per demand: one more than a contact can exclude.
-const FOUND_MAX: usize = PAST_OFFERS_MAX + 1;
+const CANDIDATES_MAX: usize = PAST_OFFERS_MAX + 1;
 
 /// A class of equally eligible agents on duty, with the media that each takes.
-type Class = (SupplyKey, Vec<(Slot<Agent>, Media)>);
+type AgentClass = (SupplyKey, Vec<(Slot<Agent>, Media)>);
 
 /// Missed calls in `ring_again` queues, as the agent and the end time of the offer.
-type InVain<'a> = BTreeSet<(&'a AgentId, LogTime)>;
+type MissedCalls<'a> = BTreeSet<(&'a AgentId, LogTime)>;
 
 /// The agents on duty, with a cache of candidates per demand.
-struct Duty<'a> {
+struct OnDutyAgents<'a> {
     board: &'a Board,
     queues: Index<'a, Queue>,
-    classes: Vec<Class>,
+    classes: Vec<AgentClass>,
     found: BTreeMap<DemandKey, Vec<Slot<Agent>>>,
 }
 
@@ -53,10 +53,10 @@ impl Board {
     /// Counts unserved customers per queue slot. The agent `with`, if any, is treated as ready.
     pub(super) fn unserved(&self, with: Option<&AgentId>) -> Vec<u32> {
         let mut unserved = vec![0; self.queues.slots_max()];
-        let in_vain = self.rang_in_vain();
+        let in_vain = self.missed_calls();
         let mut duty = None;
-        for contact in self.customers().filter(|contact| self.needs_somebody(contact, &in_vain)) {
-            let duty = duty.get_or_insert_with(|| Duty::of(self, with, &in_vain));
+        for contact in self.customers().filter(|contact| self.needs_agent(contact, &in_vain)) {
+            let duty = duty.get_or_insert_with(|| OnDutyAgents::of(self, with, &in_vain));
             unserved[contact.queue.index()] += u32::from(!duty.serves(contact));
         }
         unserved
@@ -65,7 +65,7 @@ impl Board {
     /// Returns the queues with unserved customers that this agent could take if ready. Empty if the
     /// agent is on duty or disconnected.
     pub fn missed_by(&self, agent: &Agent) -> Vec<&QueueId> {
-        if agent.live_session().is_none() || agent.media_on_duty() == agent.media_taken() {
+        if agent.live_session().is_none() || agent.media_on_duty() == agent.media_when_ready() {
             return Vec::new();
         }
         let now = self.unserved(None);
@@ -82,13 +82,13 @@ impl Board {
     /// A contact with a preferred agent does not, because it waits only while that agent is on
     /// duty. A ringing call counts as waiting if its agent missed the last call or has declined
     /// this one before.
-    fn needs_somebody(&self, contact: &Contact, in_vain: &InVain<'_>) -> bool {
+    fn needs_agent(&self, contact: &Contact, in_vain: &MissedCalls<'_>) -> bool {
         let is_urgent = !matches!(contact.channel, Channel::Email | Channel::Message);
         let waits = match contact.stage {
             Stage::Queued => contact.preferred.is_none(),
             Stage::Offered { with, .. } | Stage::Accepted { with, .. } => {
                 let agent = self.agent(with.agent);
-                self.lets_ring(agent, in_vain)
+                self.has_missed_last_call(agent, in_vain)
                     || matches!(contact.stage, Stage::Offered { .. })
                         && has_declined(agent, contact)
             }
@@ -97,7 +97,7 @@ impl Board {
         is_urgent && waits
     }
 
-    fn rang_in_vain(&self) -> InVain<'_> {
+    fn missed_calls(&self) -> MissedCalls<'_> {
         let rings_again = |contact: &&Contact| {
             contact.channel.medium() == Medium::Voice
                 && self.queue(contact.queue).options.ring_again
@@ -118,16 +118,16 @@ impl Board {
     }
 
     /// Returns whether an agent is still ready after missing the last call.
-    fn lets_ring(&self, agent: &Agent, in_vain: &InVain<'_>) -> bool {
+    fn has_missed_last_call(&self, agent: &Agent, in_vain: &MissedCalls<'_>) -> bool {
         in_vain.contains(&(agent.id(), agent.idle_since))
             && matches!(self.doing(agent).0, Doing::Connecting | Doing::Ringing | Doing::Ready)
     }
 }
 
-impl<'a> Duty<'a> {
-    fn of(board: &'a Board, with: Option<&AgentId>, in_vain: &InVain<'_>) -> Self {
+impl<'a> OnDutyAgents<'a> {
+    fn of(board: &'a Board, with: Option<&AgentId>, in_vain: &MissedCalls<'_>) -> Self {
         let (queues, skills) = (Index::of(&board.queues), Index::of(&board.skills));
-        let mut classes: Vec<Class> = Vec::new();
+        let mut classes: Vec<AgentClass> = Vec::new();
         // Most agents share a profile, so classify each profile once.
         let mut known = BTreeMap::new();
         for slot in board.agents.slots() {
@@ -137,8 +137,8 @@ impl<'a> Duty<'a> {
                 continue;
             };
             let media = match with == Some(agent.id()) {
-                true => agent.media_taken(),
-                false if board.lets_ring(agent, in_vain) => {
+                true => agent.media_when_ready(),
+                false if board.has_missed_last_call(agent, in_vain) => {
                     agent.media_on_duty().without(Medium::Voice)
                 }
                 false => agent.media_on_duty(),
@@ -166,10 +166,12 @@ impl<'a> Duty<'a> {
     /// Returns whether an agent on duty can take the contact now or soon, in its queue or its
     /// overflow queue.
     fn serves(&mut self, contact: &Contact) -> bool {
-        let waited = Millis(self.board.now.since(contact.entered_queue).0.saturating_add(SOON.0));
+        let waited =
+            Millis(self.board.now.since(contact.entered_queue).0.saturating_add(LOOKAHEAD.0));
         let demand = self.demand_after(contact, waited);
-        let next = self.next_demand(contact, waited, &demand);
-        self.finds(contact, demand) || next.is_some_and(|demand| self.finds(contact, demand))
+        let next = self.overflow_demand(contact, waited, &demand);
+        self.match_candidate(contact, demand)
+            || next.is_some_and(|demand| self.match_candidate(contact, demand))
     }
 
     /// Returns a contact's demand after waiting for `waited` in its queue.
@@ -188,7 +190,12 @@ impl<'a> Duty<'a> {
     }
 
     /// Returns a contact's demand in the overflow queue, if it overflows after `waited`.
-    fn next_demand(&self, contact: &Contact, waited: Millis, now: &DemandKey) -> Option<DemandKey> {
+    fn overflow_demand(
+        &self,
+        contact: &Contact,
+        waited: Millis,
+        now: &DemandKey,
+    ) -> Option<DemandKey> {
         let config = &self.board.queue(contact.queue).config;
         let Overflow::Queue(next) = &config.overflow else { return None };
         let channel = contact.waits_as();
@@ -205,15 +212,15 @@ impl<'a> Duty<'a> {
     }
 
     /// Returns whether an agent on duty matches `demand` and will not be excluded by the contact.
-    fn finds(&mut self, contact: &Contact, demand: DemandKey) -> bool {
+    fn match_candidate(&mut self, contact: &Contact, demand: DemandKey) -> bool {
         let Self { board, queues, classes, found } = self;
         let medium = demand.channel.medium();
         let agents = found.entry(demand).or_insert_with_key(|key| {
             let config = &board.queue(key.queue).config;
             let (sites, skills) = (Index::of(&board.sites), Index::of(&board.skills));
-            look_for(&Demand::compile(key, config, queues, &sites, &skills), medium, classes)
+            find_candidates(&Demand::compile(key, config, queues, &sites, &skills), medium, classes)
         });
-        let soon = board.now.plus(SOON);
+        let soon = board.now.plus(LOOKAHEAD);
         let takes =
             |agent: &Agent| !contact.excludes(agent.id(), soon) && !has_declined(agent, contact);
         agents.iter().any(|agent| takes(board.agent(*agent)))
@@ -233,10 +240,10 @@ fn has_declined(agent: &Agent, contact: &Contact) -> bool {
     declined().any(|past| past.agent == *agent.id()) || declined().count() == PAST_OFFERS_MAX
 }
 
-/// Returns the first `FOUND_MAX` agents that match `demand`.
-fn look_for(demand: &Demand, medium: Medium, classes: &[Class]) -> Vec<Slot<Agent>> {
+/// Returns the first `CANDIDATES_MAX` agents that match `demand`.
+fn find_candidates(demand: &Demand, medium: Medium, classes: &[AgentClass]) -> Vec<Slot<Agent>> {
     let fit = classes.iter().filter(|(supply, _)| demand.fit(supply).is_some());
     let agents = fit.flat_map(|(_, agents)| agents);
     let agents = agents.filter(|(_, media)| media.contains(medium)).map(|(agent, _)| *agent);
-    agents.take(FOUND_MAX).collect()
+    agents.take(CANDIDATES_MAX).collect()
 }

@@ -19,16 +19,16 @@ use crate::members::Recovery;
 use crate::queue::Queue;
 use crate::report::Tally;
 use crate::site::Site;
-use crate::table::{Entity, Fork, Table, Unhashed};
+use crate::table::{Entity, Fork, PartialHashSum, Table};
 
 /// An immutable fork of the state that can be hashed on another thread.
 ///
 /// Drop it promptly, because commands must copy the pages that it shares.
 pub struct StateToHash {
-    contacts: Unhashed<Contact>,
-    agents: Unhashed<Agent>,
-    queues: Unhashed<Queue>,
-    sites: Unhashed<Site>,
+    contacts: PartialHashSum<Contact>,
+    agents: PartialHashSum<Agent>,
+    queues: PartialHashSum<Queue>,
+    sites: PartialHashSum<Site>,
     tally: Arc<Tally>,
     /// Hash of everything else.
     rest: u128,
@@ -57,18 +57,18 @@ impl StateToHash {
 
 /// How to obtain the sum of a table's hashes.
 #[derive(Clone, Copy)]
-enum Sums {
+enum HashMode {
     /// Use the cached sum and hash only recent changes.
-    Kept,
+    Cached,
     /// Hash every entity.
-    Anew,
+    Recompute,
 }
 
-impl Sums {
+impl HashMode {
     fn of<T: Entity>(self, table: &Table<T>, names: T::Names<'_>, digest: &mut Digest) -> u128 {
         match self {
-            Self::Kept => table.sum(names, digest),
-            Self::Anew => table.recompute_sum(names, digest),
+            Self::Cached => table.sum(names, digest),
+            Self::Recompute => table.recompute_sum(names, digest),
         }
     }
 }
@@ -97,7 +97,9 @@ impl Centre {
             queues: self.queues.unhashed(),
             sites: self.sites.unhashed(),
             tally: self.tally.clone(),
-            rest: remembered.into_iter().fold(self.calm_hash(Sums::Kept), u128::wrapping_add),
+            rest: remembered
+                .into_iter()
+                .fold(self.cold_state_hash(HashMode::Cached), u128::wrapping_add),
             all_queues: self.queues.fork(),
             all_agents: self.agents.fork(),
             all_sites: self.sites.fork(),
@@ -116,11 +118,11 @@ impl Centre {
             self.closed.recompute_sum(digest),
             self.requests.recompute_sum(digest),
         ];
-        parts.into_iter().fold(self.calm_hash(Sums::Anew), u128::wrapping_add)
+        parts.into_iter().fold(self.cold_state_hash(HashMode::Recompute), u128::wrapping_add)
     }
 
     /// Hashes the rarely modified state.
-    fn calm_hash(&self, sums: Sums) -> u128 {
+    fn cold_state_hash(&self, sums: HashMode) -> u128 {
         let digest = &mut Digest::default();
         let tables = [
             sums.of(&self.skills, (), digest),
@@ -132,13 +134,13 @@ impl Centre {
             sums.of(&self.invitations, (), digest),
             sums.of(&self.vouchers, (), digest),
         ];
-        tables.into_iter().fold(self.rest_hash(), u128::wrapping_add)
+        tables.into_iter().fold(self.small_state_hash(), u128::wrapping_add)
     }
 
     /// Hashes the singletons and small collections.
-    fn rest_hash(&self) -> u128 {
+    fn small_state_hash(&self) -> u128 {
         let drills = self.drills_hash();
-        let rest = self.globals_hash().wrapping_add(drills).wrapping_add(self.duty_hash());
+        let rest = self.globals_hash().wrapping_add(drills).wrapping_add(self.operations_hash());
         // Empty collections add zero, so that hashes stay compatible with older states.
         let mut digest = Digest::default();
         let timetables = self.timetables.values().map(|timetable| timetable.hash(&mut digest));
@@ -185,7 +187,7 @@ impl Centre {
     }
 
     /// Returns 0 if there are no elevations or alarms, for hash compatibility.
-    fn duty_hash(&self) -> u128 {
+    fn operations_hash(&self) -> u128 {
         let mut digest = Digest::default();
         let elevations = self.elevations.values().map(|known| known.hash(&mut digest));
         let sum = elevations.fold(0, u128::wrapping_add);

@@ -67,7 +67,7 @@ impl Centre {
     /// Returns whether all of a principal's certificates are revoked.
     pub fn is_revoked(&self, principal: &PrincipalId) -> bool {
         let is_revoked = |holder: &Holder| {
-            holder.is_revoked() || holder.is_barred() && self.lasting_roles_of(principal).is_empty()
+            holder.is_revoked() || holder.is_barred() && self.permanent_roles(principal).is_empty()
         };
         !self.holders.is_empty() && self.holder(principal).is_some_and(is_revoked)
     }
@@ -157,7 +157,7 @@ impl Centre {
     pub fn end_of(&self, session: &SignInSession, now: LogTime) -> LogTime {
         let SignInSession { principal, expires, .. } = session;
         let is_busy = || self.agents.by_key(principal.as_str()).is_some_and(Agent::is_busy);
-        if now < *expires || !self.goes_by(4) || !is_busy() {
+        if now < *expires || !self.supports_level(4) || !is_busy() {
             return *expires;
         }
         now.plus(limits::SESSION_EXTENSION).min(expires.plus(limits::SESSION_MAX))

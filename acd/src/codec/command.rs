@@ -5,7 +5,7 @@ use alloc::{format, vec::Vec};
 use proto::stored::v1;
 use proto::stored::v1::config_command::put;
 
-use super::stored::{Stored, malformed, no_choice, required, stored_messages, stored_words};
+use super::stored::{Stored, malformed, missing_oneof, required, stored_messages, stored_words};
 use crate::channel::Channel;
 use crate::command::AccessKind;
 use crate::command::CompletedNumber;
@@ -64,7 +64,7 @@ macro_rules! stored_groups {
                 stored: Option<v1::$module::Command>,
                 at: &'static str,
             ) -> Result<Self, Rejection> {
-                Ok(match stored.ok_or_else(|| no_choice(at))? {
+                Ok(match stored.ok_or_else(|| missing_oneof(at))? {
                     $(v1::$module::Command::$group(group) => {
                         Self::$group(Stored::from_stored(group, at)?)
                     })+
@@ -106,7 +106,7 @@ macro_rules! stored_commands {
             fn from_stored(stored: v1::$group, _: &'static str) -> Result<Self, Rejection> {
                 use super::stored::read_field;
                 use v1::$module as wire;
-                let missing = || no_choice(concat!(stringify!($group), ".command"));
+                let missing = || missing_oneof(concat!(stringify!($group), ".command"));
                 Ok(match stored.command.ok_or_else(missing)? {
                     $(wire::Command::$wrapped(inner) => {
                         Self::$wrapped(Stored::from_stored(inner, stringify!($wrapped))?)
@@ -174,7 +174,7 @@ impl Stored<v1::LeaderChoice> for LeaderChoice {
 
     fn from_stored(stored: v1::LeaderChoice, _: &'static str) -> Result<Self, Rejection> {
         use v1::leader_choice::Choice;
-        Ok(match stored.choice.ok_or_else(|| no_choice("LeaderChoice.choice"))? {
+        Ok(match stored.choice.ok_or_else(|| missing_oneof("LeaderChoice.choice"))? {
             Choice::Node(node) => Self::Node(NodeId(node)),
             Choice::Site(site) => Self::Site(SiteId::new(&site)?),
             Choice::NotNode(node) => Self::NotNode(NodeId(node)),
@@ -325,7 +325,7 @@ impl Stored<v1::TransferTarget> for TransferTarget {
 
     fn from_stored(stored: v1::TransferTarget, _: &'static str) -> Result<Self, Rejection> {
         use v1::transfer_target as wire;
-        Ok(match stored.target.ok_or_else(|| no_choice("TransferTarget.target"))? {
+        Ok(match stored.target.ok_or_else(|| missing_oneof("TransferTarget.target"))? {
             wire::Target::Queue(queue) => Self::Queue(QueueId::new(&queue)?),
             wire::Target::Agent(agent) => Self::Agent(AgentId::new(&agent)?),
             wire::Target::Number(number) => Self::Number(PhoneNumber::new(&number)?),
@@ -432,7 +432,7 @@ impl Stored<v1::config_command::Put> for Put {
                 Self::SINCE
             )));
         }
-        let mut object = object.ok_or_else(|| no_choice("Put.object"))?;
+        let mut object = object.ok_or_else(|| missing_oneof("Put.object"))?;
         skip_later(&mut object, rules);
         let object = Stored::from_stored(object, at)?;
         Ok(Self { rules, object, expected: Stored::from_stored(expected, at)? })
@@ -539,7 +539,7 @@ impl Stored<Option<v1::drill_plan::Scenario>> for Scenario {
         at: &'static str,
     ) -> Result<Self, Rejection> {
         let v1::drill_plan::Scenario::SiteLoss(v1::SiteLoss { site }) =
-            stored.ok_or_else(|| no_choice(at))?;
+            stored.ok_or_else(|| missing_oneof(at))?;
         Ok(Self::SiteLoss { site: SiteId::new(&site)? })
     }
 }

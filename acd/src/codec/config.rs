@@ -7,7 +7,9 @@ use alloc::vec::Vec;
 use proto::stored::v1;
 
 use super::record::{any_duration, any_duration_or_none};
-use super::stored::{Stored, no_choice, required, stored_messages, stored_words, unknown_word};
+use super::stored::{
+    Stored, missing_oneof, required, stored_messages, stored_words, unknown_enum_value,
+};
 use crate::channel::{Media, Medium};
 use crate::config::{
     AgentConfig, Assignment, Calendar, CallbackRules, Capacity, CardPage, CardRules, Choice,
@@ -131,7 +133,7 @@ impl Stored<i32> for PastFor {
             Ok(v1::PastFor::Queue) => Ok(Self::Queue),
             Ok(v1::PastFor::Everybody) => Ok(Self::Everybody),
             Ok(v1::PastFor::Nobody) => Ok(Self::Nobody),
-            Err(_) => Err(unknown_word(at, stored)),
+            Err(_) => Err(unknown_enum_value(at, stored)),
         }
     }
 }
@@ -195,7 +197,7 @@ impl Stored<v1::PriorityHeadStart> for (Priority, HeadStart) {
     fn from_stored(stored: v1::PriorityHeadStart, _: &'static str) -> Result<Self, Rejection> {
         use v1::priority_head_start as wire;
         const AT: &str = "PriorityHeadStart.head_start";
-        let head_start = match stored.head_start.ok_or_else(|| no_choice(AT))? {
+        let head_start = match stored.head_start.ok_or_else(|| missing_oneof(AT))? {
             wire::HeadStart::ByMs(millis) => HeadStart::By(Millis::from_stored(millis, AT)?),
             wire::HeadStart::Strict(wire::Strict {}) => HeadStart::Strict,
         };
@@ -261,7 +263,7 @@ impl Stored<v1::SitePolicy> for SitePolicy {
 
     fn from_stored(stored: v1::SitePolicy, at: &'static str) -> Result<Self, Rejection> {
         use v1::site_policy as wire;
-        Ok(match stored.policy.ok_or_else(|| no_choice("SitePolicy.policy"))? {
+        Ok(match stored.policy.ok_or_else(|| missing_oneof("SitePolicy.policy"))? {
             wire::Policy::Any(wire::Any {}) => Self::Any,
             wire::Policy::LocalFirst(wire::LocalFirst { spill_after_ms }) => {
                 Self::LocalFirst { spill_after: Millis::from_stored(spill_after_ms, at)? }
@@ -289,7 +291,7 @@ impl Stored<v1::Overflow> for Overflow {
 
     fn from_stored(stored: v1::Overflow, _: &'static str) -> Result<Self, Rejection> {
         use v1::overflow as wire;
-        Ok(match stored.outcome.ok_or_else(|| no_choice("Overflow.outcome"))? {
+        Ok(match stored.outcome.ok_or_else(|| missing_oneof("Overflow.outcome"))? {
             wire::Outcome::Reject(wire::Reject {}) => Self::Reject,
             wire::Outcome::Queue(queue) => Self::Queue(QueueId::new(&queue)?),
             wire::Outcome::Callback(wire::Callback {}) => Self::Callback,
@@ -309,7 +311,7 @@ impl Stored<v1::ReturnMode> for ReturnMode {
 
     fn from_stored(stored: v1::ReturnMode, at: &'static str) -> Result<Self, Rejection> {
         use v1::return_mode as wire;
-        Ok(match stored.mode.ok_or_else(|| no_choice("ReturnMode.mode"))? {
+        Ok(match stored.mode.ok_or_else(|| missing_oneof("ReturnMode.mode"))? {
             wire::Mode::AfterMs(millis) => Self::After(Millis::from_stored(millis, at)?),
             wire::Mode::ByHand(wire::ByHand {}) => Self::ByHand,
         })

@@ -11,7 +11,7 @@ use proto::stored::v1;
 
 use super::quick_events;
 use super::record::{any_duration, any_time, any_time_or_none};
-use super::stored::{Stored, malformed, no_choice, stored_words};
+use super::stored::{Stored, malformed, missing_oneof, stored_words};
 use crate::config::in_range;
 use crate::event::{AgentEvent, Alarm, ContactEvent, Event, ObjectKind, OverflowCause};
 use crate::ids::{
@@ -151,7 +151,7 @@ pub fn event_to_stored(event: &Event) -> v1::Event {
 /// and propagates the validation errors of ids, strings and numbers.
 pub fn event_from_stored(stored: v1::Event) -> Result<Event, Rejection> {
     use v1::event as wire;
-    Ok(match stored.event.ok_or_else(|| no_choice("Event.event"))? {
+    Ok(match stored.event.ok_or_else(|| missing_oneof("Event.event"))? {
         wire::Event::Contact(v1::ContactEvent { contact, event }) => Event::Contact {
             contact: ContactId::new(&contact)?,
             what: Stored::from_stored(event, "ContactEvent.event")?,
@@ -307,7 +307,7 @@ macro_rules! stored_events {
             ) -> Result<Self, Rejection> {
                 use super::stored::read_field;
                 use v1::$module as wire;
-                Ok(match stored.ok_or_else(|| no_choice(at))? {
+                Ok(match stored.ok_or_else(|| missing_oneof(at))? {
                     $(wire::Event::$nothing(wire::Nothing {}) => Self::$nothing,)+
                     $($(wire::Event::$boxed(inner) => {
                         Self::$boxed(Stored::from_stored(inner, stringify!($boxed))?)

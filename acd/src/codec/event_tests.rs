@@ -7,8 +7,8 @@ use proto::stored::v1;
 use v1::{agent_event, contact_event, event};
 
 use super::samples::{
-    self, EPOCH, STAMP, TOKEN, agent, alarm, calendar, contact, label, number, phone, principal,
-    queue, site,
+    self, EPOCH, TIMESTAMP, TOKEN, agent, alarm, calendar, contact, label, number, phone,
+    principal, queue, site,
 };
 use super::stored::variants;
 use super::*;
@@ -178,7 +178,7 @@ fn agent_events() -> Vec<AgentEvent> {
         A::MediumClosed { medium: Medium::Voice },
         A::MediumOpened { medium: Medium::Message },
         A::Moved { until: None },
-        A::Moved { until: Some(STAMP) },
+        A::Moved { until: Some(TIMESTAMP) },
         A::MoveEnded,
         A::WrapUpEnded { contact: contact() },
     ];
@@ -198,7 +198,7 @@ fn central_events() -> Vec<Event> {
         },
         Event::DrillAborted { drill: DrillId(3) },
         Event::DrillEnded { drill: DrillId(3) },
-        Event::QueueClosed { queue: queue(), until: STAMP },
+        Event::QueueClosed { queue: queue(), until: TIMESTAMP },
         Event::QueueReopened { queue: queue() },
         Event::NodeAdded { node: NodeId(7), site: site(), role: NodeRole::Learner },
         Event::NodeRoleChanged { node: NodeId(7), role: NodeRole::Witness },
@@ -209,12 +209,12 @@ fn central_events() -> Vec<Event> {
         Event::NodeLost { node: NodeId(0) },
         Event::IngressStreams { ingress: principal(), nodes: 0 },
         Event::TermStarted { leader: NodeId(7), gap: Millis(u64::MAX) },
-        Event::TimeSet { from: LogTime(u64::MAX), to: STAMP },
+        Event::TimeSet { from: LogTime(u64::MAX), to: TIMESTAMP },
         Event::Checkpoint { index: 10_000, hash: 1 << 127 },
         Event::Diverged { index: 10_000, own: 0, majority: 1 },
         Event::VersionRaised { to: 2 },
         Event::VersionUnknown { to: u32::MAX },
-        Event::Alarm(Alarm::CalendarEnds { calendar: calendar().as_str().into(), at: STAMP }),
+        Event::Alarm(Alarm::CalendarEnds { calendar: calendar().as_str().into(), at: TIMESTAMP }),
         Event::Alarm(Alarm::DrainExpiredUnwell { site: site() }),
         Event::Alarm(Alarm::Raised { alarm: alarm(), text: label(), critical: true }),
         Event::Alarm(Alarm::Cleared { alarm: alarm() }),
@@ -224,7 +224,7 @@ fn central_events() -> Vec<Event> {
         SiteState::Suspect,
         SiteState::Lost,
         SiteState::Returning { until: None },
-        SiteState::Returning { until: Some(STAMP) },
+        SiteState::Returning { until: Some(TIMESTAMP) },
         SiteState::Draining,
         SiteState::Drained,
     ] {

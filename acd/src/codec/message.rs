@@ -12,12 +12,12 @@ impl Message<'_> {
     /// Writes a nested message. One byte is reserved for the length prefix, and the body is shifted
     /// if more are needed.
     pub(super) fn message<T>(&mut self, field: u8, write: impl FnOnce(&mut Self) -> T) -> T {
-        self.message_of(field, false, write)
+        self.sized_message(field, false, write)
     }
 
     /// Like `message`. With `is_long`, reserves two length bytes for a message that usually has 128
     /// bytes or more.
-    pub(super) fn message_of<T>(
+    pub(super) fn sized_message<T>(
         &mut self,
         field: u8,
         is_long: bool,
@@ -33,10 +33,10 @@ impl Message<'_> {
         let written = write(self);
         let length = self.0.len() - begins;
         if !is_long {
-            self.end_length(at, length);
+            self.finish_length(at, length);
         } else if length >= 0x80 {
             self.0[at] = length as u8 | 0x80;
-            self.end_length(at + 1, length >> 7);
+            self.finish_length(at + 1, length >> 7);
         } else {
             self.0[at] = length as u8;
             self.0.remove(at + 1);
@@ -45,7 +45,7 @@ impl Message<'_> {
     }
 
     /// Writes the remaining varint bytes of a length at `at`, where one byte is reserved.
-    fn end_length(&mut self, mut at: usize, mut length: usize) {
+    fn finish_length(&mut self, mut at: usize, mut length: usize) {
         while length >= 0x80 {
             self.0[at] = length as u8 | 0x80;
             length >>= 7;

@@ -56,7 +56,7 @@ pub use self::record::{
 };
 pub use self::reply::{reply_from_stored, reply_to_stored};
 pub use self::shown::*;
-use self::version::Readers;
+use self::version::VersionReaders;
 
 /// The format version that this binary writes.
 ///
@@ -66,8 +66,8 @@ use self::version::Readers;
 pub const FORMAT_VERSION: u32 = 1;
 
 /// Entry readers, one per supported version.
-const ENTRY_READERS: Readers<StoredEntry> =
-    Readers { what: "entry", readers: &[(1, decode_entry_1)] };
+const ENTRY_READERS: VersionReaders<StoredEntry> =
+    VersionReaders { what: "entry", readers: &[(1, decode_entry_1)] };
 
 /// A log entry whose submissions are still encoded.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -96,22 +96,25 @@ pub fn encode_submission(submission: &Submission) -> Vec<u8> {
 pub fn decode_submission(bytes: &[u8]) -> Result<Submission, Rejection> {
     match quick_read::submission(bytes, None, |_| None) {
         Some(quick) => Ok(quick.into()),
-        None => decode_any_submission(bytes),
+        None => decode_submission_general(bytes),
     }
 }
 
 /// Decodes with the general reader, which handles all commands and fields in any order.
-pub(crate) fn decode_any_submission(bytes: &[u8]) -> Result<Submission, Rejection> {
+pub(crate) fn decode_submission_general(bytes: &[u8]) -> Result<Submission, Rejection> {
     let stored = v1::Submission::decode(Bytes::copy_from_slice(bytes));
     submission_from_stored(stored.map_err(|_| not_a_submission())?)
 }
 
 /// Decodes a logged submission as every node does at feature level `rules`, ignoring newer fields.
-pub(crate) fn decode_submission_by(rules: u32, bytes: &[u8]) -> Result<Submission, Rejection> {
+pub(crate) fn decode_submission_at_level(
+    rules: u32,
+    bytes: &[u8],
+) -> Result<Submission, Rejection> {
     if rules >= limits::CLUSTER_VERSION_MAX {
-        return decode_any_submission(bytes);
+        return decode_submission_general(bytes);
     }
-    decode_any_submission(&older::without_later(bytes, rules).map_err(|_| not_a_submission())?)
+    decode_submission_general(&older::without_later(bytes, rules).map_err(|_| not_a_submission())?)
 }
 
 fn not_a_submission() -> Rejection {
@@ -154,17 +157,17 @@ pub fn decode_entry(bytes: Bytes) -> Result<StoredEntry, Rejection> {
     let version = match &bytes[..] {
         // Fast path: a one-byte version in the first field avoids scanning hundreds of submissions.
         [0x08, version, ..] if *version < 0x80 => u32::from(*version),
-        _ => v1::EntryVersion::decode(&*bytes).map_err(|_| not_an_entry())?.format_version,
+        _ => v1::EntryVersion::decode(&*bytes).map_err(|_| invalid_entry())?.format_version,
     };
     ENTRY_READERS.read(version, bytes)
 }
 
-fn not_an_entry() -> Rejection {
+fn invalid_entry() -> Rejection {
     malformed("not an Entry message".into())
 }
 
 fn decode_entry_1(bytes: Bytes) -> Result<StoredEntry, Rejection> {
-    let entry = v1::Entry::decode(bytes).map_err(|_| not_an_entry())?;
+    let entry = v1::Entry::decode(bytes).map_err(|_| invalid_entry())?;
     limit("commands in an entry", entry.submissions.len(), limits::COMMANDS_PER_ENTRY_MAX)?;
     let stamp = LogTime::from_stored(entry.stamp_ms, "Entry.stamp_ms")?;
     Ok(StoredEntry { stamp, submissions: entry.submissions })

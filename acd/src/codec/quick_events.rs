@@ -17,7 +17,7 @@ use crate::record::ContactRecord;
 use crate::way::{Happened, Moment};
 
 /// Buffer size in bytes that fits most records without attributes.
-const SHORT: usize = 256;
+const RECORD_BUFFER_BYTES: usize = 256;
 
 /// Appends an event to a message as `field`. Returns `None`, leaving `bytes` unchanged, if the
 /// general encoder is needed.
@@ -25,8 +25,8 @@ pub(super) fn event(event: &Event, field: u8, bytes: &mut Vec<u8>) -> Option<()>
     let Event::Contact { contact, what } = event else { return None };
     let begins = bytes.len();
     let is_long = matches!(what, ContactEvent::Closed(_));
-    let written = Message(bytes).message_of(field, is_long, |event| {
-        event.message_of(1, is_long, |fields| {
+    let written = Message(bytes).sized_message(field, is_long, |event| {
+        event.sized_message(1, is_long, |fields| {
             fields.text(1, contact.as_str());
             happened(what, fields)
         })
@@ -39,19 +39,19 @@ pub(super) fn event(event: &Event, field: u8, bytes: &mut Vec<u8>) -> Option<()>
 
 /// Encodes a contact record that has no history chunks.
 pub(super) fn record(contact: &ContactRecord) -> Vec<u8> {
-    let mut bytes = Vec::with_capacity(SHORT + contact.attributes.as_bytes().len());
+    let mut bytes = Vec::with_capacity(RECORD_BUFFER_BYTES + contact.attributes.as_bytes().len());
     whole_record(contact, &mut Message(&mut bytes));
     bytes
 }
 
 /// Appends a contact record without history chunks to a message as `field`.
 pub(super) fn append_record(contact: &ContactRecord, field: u8, bytes: &mut Vec<u8>) {
-    Message(bytes).message_of(field, true, |record| whole_record(contact, record));
+    Message(bytes).sized_message(field, true, |record| whole_record(contact, record));
 }
 
 fn whole_record(contact: &ContactRecord, record: &mut Message<'_>) {
     record.number(1, u64::from(FORMAT_VERSION));
-    record.message_of(2, true, |fields| contact_record(contact, fields));
+    record.sized_message(2, true, |fields| contact_record(contact, fields));
 }
 
 fn happened(what: &ContactEvent, event: &mut Message<'_>) -> Option<()> {
@@ -93,7 +93,7 @@ fn happened(what: &ContactEvent, event: &mut Message<'_>) -> Option<()> {
         }),
         ContactEvent::WrapUpStarted { agent } => event.text(15, agent.as_str()),
         ContactEvent::Closed(record) if record.passages.is_none() => {
-            event.message_of(27, true, |fields| contact_record(record, fields));
+            event.sized_message(27, true, |fields| contact_record(record, fields));
         }
         _ => return None,
     }
@@ -172,7 +172,7 @@ fn contact_record(record: &ContactRecord, fields: &mut Message<'_>) {
     fields.maybe_text(24, consult_of.as_ref().map(|customer| customer.as_str()));
     fields.maybe_bytes(25, attributes.as_bytes());
     for moment in way {
-        fields.message(26, |fields| moment_of_way(moment, fields));
+        fields.message(26, |fields| history_event(moment, fields));
     }
     fields.maybe_text(27, notes.as_ref().map(|notes| notes.as_str()));
     if let Some(Origin { channel, site }) = origin {
@@ -191,7 +191,7 @@ fn contact_record(record: &ContactRecord, fields: &mut Message<'_>) {
     fields.maybe_bytes(30, about.as_bytes());
 }
 
-fn moment_of_way(moment: &Moment, fields: &mut Message<'_>) {
+fn history_event(moment: &Moment, fields: &mut Message<'_>) {
     let Moment { after, what } = moment;
     fields.number(1, after.0);
     match what {

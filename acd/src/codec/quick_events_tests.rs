@@ -6,7 +6,7 @@ use prost::Message;
 use proto::stored::v1;
 
 use super::quick_tests::Chance;
-use super::record::encode_any_record;
+use super::record::encode_record_general;
 use super::stored::Stored;
 use super::{append_record, encode_events, encode_record, event_to_stored, quick_events};
 use crate::config::{Grade, Priority, ServiceTarget};
@@ -154,7 +154,7 @@ fn fast_and_general_encoders_produce_same_bytes() {
         assert_eq!(quick[1..], entry_of(core::slice::from_ref(&event)), "{event:?}");
         if let Event::Contact { what: ContactEvent::Closed(record), .. } = event {
             let record = Record::Contact(record);
-            let general = encode_any_record(&record);
+            let general = encode_record_general(&record);
             assert_eq!(encode_record(&record), general, "{record:?}");
             let mut within = Vec::new();
             append_record(&record, 4, &mut within);

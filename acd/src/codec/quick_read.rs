@@ -19,7 +19,7 @@ use crate::text::{Attributes, Label};
 
 /// A submission of one of the most common commands. It has no request or reason, and is half the
 /// size of a [`Submission`].
-pub(crate) struct Quick {
+pub(crate) struct QuickSubmission {
     pub(crate) principal: PrincipalId,
     pub(crate) session: Option<SessionEpoch>,
     pub(crate) command: QuickCommand,
@@ -30,8 +30,8 @@ pub(crate) enum QuickCommand {
     Work(WorkCommand),
 }
 
-impl From<Quick> for Submission {
-    fn from(Quick { principal, session, command }: Quick) -> Self {
+impl From<QuickSubmission> for Submission {
+    fn from(QuickSubmission { principal, session, command }: QuickSubmission) -> Self {
         let command = match command {
             QuickCommand::Contact(command) => Command::Contact(command),
             QuickCommand::Work(command) => Command::Work(command),
@@ -48,7 +48,7 @@ pub(crate) fn submission(
     bytes: &[u8],
     known: Option<&PrincipalId>,
     mut live: impl FnMut(&[u8]) -> Option<ContactId>,
-) -> Option<Quick> {
+) -> Option<QuickSubmission> {
     let mut message = Message(bytes);
     let principal = message.bytes(1)??;
     let principal = match known {
@@ -79,7 +79,7 @@ pub(crate) fn submission(
     if !fields.is_over() {
         return None;
     }
-    Some(Quick { principal, session, command })
+    Some(QuickSubmission { principal, session, command })
 }
 
 fn enqueue(contact: ContactId, fields: &mut Message<'_>) -> Option<Enqueue> {

@@ -5,7 +5,7 @@ use alloc::{format, string::String, vec, vec::Vec};
 use prost::Message;
 use proto::stored::v1::{self, contact_command, submission, work_command};
 
-use super::{decode_any_submission, encode_submission, quick_read, samples};
+use super::{decode_submission_general, encode_submission, quick_read, samples};
 use crate::command::{Command, Submission};
 use crate::ids::ContactId;
 use crate::roles;
@@ -133,13 +133,13 @@ fn fast_and_general_decoders_agree() {
         for _ in 0..chance.below(3) {
             chance.damage(&mut bytes);
         }
-        let known = decode_any_submission(&bytes).ok().map(|submission| submission.principal);
+        let known = decode_submission_general(&bytes).ok().map(|submission| submission.principal);
         let known = known.filter(|_| chance.below(2) == 0);
         let is_live = chance.below(2) == 0;
         let live = |id: &[u8]| ContactId::new(str::from_utf8(id).ok()?).ok().filter(|_| is_live);
         let quick = quick_read::submission(&bytes, known.as_ref(), live);
         let Some(submission) = quick.map(Submission::from) else { continue };
-        assert_eq!(decode_any_submission(&bytes).as_ref(), Ok(&submission), "{bytes:?}");
+        assert_eq!(decode_submission_general(&bytes).as_ref(), Ok(&submission), "{bytes:?}");
         read += 1;
     }
     assert!(read > 20_000, "{read} is enough to mean something");
@@ -157,7 +157,8 @@ fn common_commands_use_fast_decoder() {
             // `Centre::execute_encoded` relies on this.
             let command = &submission.command;
             let is_work = matches!(command, Command::Work(_));
-            let needed = if is_work { roles::FOR_WORK } else { roles::FOR_CUSTOMERS };
+            let needed =
+                if is_work { roles::AGENT_ACTION_ROLES } else { roles::CUSTOMER_ACTION_ROLES };
             assert_eq!(roles::needed(command), needed);
             assert_eq!((command.since(), roles::is_administration(command)), (1, false));
             names.push(samples::variant(&submission.command));

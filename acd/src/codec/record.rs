@@ -7,8 +7,8 @@ use bytes::Bytes;
 use prost::Message;
 use proto::stored::v1;
 
-use super::stored::{Stored, malformed, missing, no_choice, stored_messages, stored_words};
-use super::version::Readers;
+use super::stored::{Stored, malformed, missing, missing_oneof, stored_messages, stored_words};
+use super::version::VersionReaders;
 use super::{FORMAT_VERSION, message, quick_events};
 use crate::command::Command;
 use crate::config::{PhoneNumber, in_range, limit};
@@ -23,14 +23,14 @@ use crate::time::{LogTime, Millis};
 use crate::trail::{AuditLink, AuditTrail, ShortenedTrail};
 
 /// Record readers, one per supported version.
-pub(super) const RECORD_READERS: Readers<Record> =
-    Readers { what: "record", readers: &[(1, decode_record_1)] };
+pub(super) const RECORD_READERS: VersionReaders<Record> =
+    VersionReaders { what: "record", readers: &[(1, decode_record_1)] };
 
 /// Encodes a record. A rejection keeps only its code and message.
 pub fn encode_record(record: &Record) -> Vec<u8> {
     match record {
         Record::Contact(contact) if contact.passages.is_none() => quick_events::record(contact),
-        _ => encode_any_record(record),
+        _ => encode_record_general(record),
     }
 }
 
@@ -40,12 +40,12 @@ pub fn append_record(record: &Record, field: u8, bytes: &mut Vec<u8>) {
         Record::Contact(contact) if contact.passages.is_none() => {
             quick_events::append_record(contact, field, bytes);
         }
-        _ => message::Message(bytes).bytes(field, &encode_any_record(record)),
+        _ => message::Message(bytes).bytes(field, &encode_record_general(record)),
     }
 }
 
 /// Encodes any record with the general encoder.
-pub(super) fn encode_any_record(record: &Record) -> Vec<u8> {
+pub(super) fn encode_record_general(record: &Record) -> Vec<u8> {
     use v1::record as wire;
     let record = match record {
         Record::Contact(contact) => wire::Record::Contact(contact.to_stored()),
@@ -66,7 +66,7 @@ pub(super) fn encode_any_record(record: &Record) -> Vec<u8> {
 /// Returns [`Rejection::Malformed`] if the bytes are not a record of a supported version or lack a
 /// field, and propagates the validation errors of ids, strings and numbers.
 pub fn decode_record(bytes: Bytes) -> Result<Record, Rejection> {
-    let version = v1::RecordVersion::decode(&*bytes).map_err(|_| not_a_record())?.format_version;
+    let version = v1::RecordVersion::decode(&*bytes).map_err(|_| invalid_record())?.format_version;
     RECORD_READERS.read(version, bytes)
 }
 
@@ -88,14 +88,14 @@ pub fn audit_link_from_stored(stored: v1::AuditLink) -> Result<AuditLink, Reject
     Stored::from_stored(stored, "AuditLink")
 }
 
-fn not_a_record() -> Rejection {
+fn invalid_record() -> Rejection {
     malformed("not a Record message".into())
 }
 
 fn decode_record_1(bytes: Bytes) -> Result<Record, Rejection> {
     use v1::record as wire;
-    let stored = v1::Record::decode(bytes).map_err(|_| not_a_record())?;
-    Ok(match stored.record.ok_or_else(|| no_choice("Record.record"))? {
+    let stored = v1::Record::decode(bytes).map_err(|_| invalid_record())?;
+    Ok(match stored.record.ok_or_else(|| missing_oneof("Record.record"))? {
         wire::Record::Contact(contact) => {
             Record::Contact(Stored::from_stored(contact, "Record.contact")?)
         }
@@ -230,7 +230,7 @@ impl Stored<Option<v1::amendment::What>> for Amended {
         at: &'static str,
     ) -> Result<Self, Rejection> {
         use v1::amendment as wire;
-        Ok(match stored.ok_or_else(|| no_choice(at))? {
+        Ok(match stored.ok_or_else(|| missing_oneof(at))? {
             wire::What::Csat(score) => Self::Csat(in_range("Amendment.csat", score, 0, 100)?),
             wire::What::Disposition(wire::Disposition { disposition, resolved }) => {
                 Self::Disposition { disposition: Label::new(&disposition)?, resolved }

@@ -6,7 +6,7 @@ use prost::Message;
 use proto::stored::v1;
 
 use super::samples::{self, variant, variants};
-use super::version::Readers;
+use super::version::VersionReaders;
 use super::*;
 use crate::channel::Channel;
 use crate::config::ServiceTarget;
@@ -190,8 +190,8 @@ fn record_of_newer_version_is_rejected() {
 
 /// The readers of a hypothetical next release, which reads this format and its own, with timestamps
 /// in seconds.
-const NEXT_ENTRY_READERS: Readers<StoredEntry> =
-    Readers { what: "entry", readers: &[(1, decode_entry_1), (2, decode_entry_2)] };
+const NEXT_ENTRY_READERS: VersionReaders<StoredEntry> =
+    VersionReaders { what: "entry", readers: &[(1, decode_entry_1), (2, decode_entry_2)] };
 
 fn decode_entry_2(bytes: Bytes) -> Result<StoredEntry, Rejection> {
     let mut entry = decode_entry_1(bytes)?;
@@ -221,7 +221,7 @@ fn entry_of_previous_version_is_readable() {
 
 #[test]
 fn readers_cover_current_and_previous_version_only() {
-    fn versions<T>(readers: &Readers<T>) -> Vec<u32> {
+    fn versions<T>(readers: &VersionReaders<T>) -> Vec<u32> {
         readers.readers.iter().map(|(version, _)| *version).collect()
     }
     let before = FORMAT_VERSION.saturating_sub(1).max(1);

@@ -4,7 +4,7 @@ use bytes::Bytes;
 use proto::stored::v1;
 use proto::stored::v1::reply as wire;
 
-use super::stored::{Stored, malformed, no_choice};
+use super::stored::{Stored, malformed, missing_oneof};
 use crate::ids::{ContactId, DrillId, NodeId, OfferToken, Revision, Seq, SessionEpoch};
 use crate::record::TurnedAway;
 use crate::rejection::Rejection;
@@ -63,7 +63,7 @@ pub fn reply_to_stored(reply: &Reply) -> v1::Reply {
 /// Returns [`Rejection::Malformed`] if a field is missing, and propagates the validation errors of
 /// ids.
 pub fn reply_from_stored(stored: v1::Reply) -> Result<Reply, Rejection> {
-    Ok(match stored.reply.ok_or_else(|| no_choice("Reply.reply"))? {
+    Ok(match stored.reply.ok_or_else(|| missing_oneof("Reply.reply"))? {
         wire::Reply::Done(wire::Done {}) => Reply::Done,
         wire::Reply::Enqueued(wire::Enqueued { seq, arrived_ms }) => {
             Reply::Enqueued { seq: Seq(seq), arrived: LogTime(arrived_ms) }
@@ -72,7 +72,7 @@ pub fn reply_from_stored(stored: v1::Reply) -> Result<Reply, Rejection> {
             why: match turned_away.why() {
                 wire::Why::Closed => TurnedAway::Closed,
                 wire::Why::Full => TurnedAway::Full,
-                wire::Why::Unspecified => return Err(no_choice("TurnedAway.why")),
+                wire::Why::Unspecified => return Err(missing_oneof("TurnedAway.why")),
             },
         },
         wire::Reply::Accepted(wire::Accepted { bridging }) => Reply::Accepted { bridging },
@@ -122,7 +122,7 @@ fn work_item_to_stored(item: &WorkItem) -> wire::WorkItem {
 fn work_item_from_stored(stored: wire::WorkItem) -> Result<WorkItem, Rejection> {
     use wire::work_item::State;
     let wire::WorkItem { contact, token, state } = stored;
-    let state = match state.ok_or_else(|| no_choice("WorkItem.state"))? {
+    let state = match state.ok_or_else(|| missing_oneof("WorkItem.state"))? {
         State::OfferedUntilMs(until) => WorkState::Offered(AttendedTime(until)),
         State::Accepted(wire::Done {}) => WorkState::Accepted,
         State::Connected(wire::Done {}) => WorkState::Connected,
@@ -146,7 +146,7 @@ fn verdict_to_stored(verdict: Verdict) -> wire::Verdict {
 
 fn verdict_from_stored(stored: wire::Verdict) -> Result<Verdict, Rejection> {
     use wire::verdict::Verdict as Wire;
-    Ok(match stored.verdict.ok_or_else(|| no_choice("Verdict.verdict"))? {
+    Ok(match stored.verdict.ok_or_else(|| missing_oneof("Verdict.verdict"))? {
         Wire::Waiting(wire::Done {}) => Verdict::Waiting,
         Wire::WithAgent(token) => Verdict::WithAgent(OfferToken(token)),
         Wire::Closed(wire::Done {}) => Verdict::Closed,

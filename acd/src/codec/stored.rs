@@ -48,7 +48,7 @@ pub(crate) fn missing(at: &str) -> Rejection {
 
 /// Returns the rejection for a `oneof` that is missing or unknown to this binary. The two look
 /// alike because decoders skip unknown fields.
-pub(crate) fn no_choice(at: &str) -> Rejection {
+pub(crate) fn missing_oneof(at: &str) -> Rejection {
     malformed(format!("{at} is missing or unknown to this version"))
 }
 
@@ -334,7 +334,7 @@ macro_rules! stored_words {
                     Ok(proto::stored::v1::$type::Unspecified) => {
                         Err($crate::codec::stored::missing(at))
                     }
-                    Err(_) => Err($crate::codec::stored::unknown_word(at, stored)),
+                    Err(_) => Err($crate::codec::stored::unknown_enum_value(at, stored)),
                 }
             }
         }
@@ -365,7 +365,7 @@ macro_rules! variants {
 pub(crate) use variants;
 
 /// Returns the rejection for an enum value that is invalid or from a newer version.
-pub(crate) fn unknown_word(at: &str, number: i32) -> Rejection {
+pub(crate) fn unknown_enum_value(at: &str, number: i32) -> Rejection {
     malformed(format!("{at} is {number}, which is unknown to this version"))
 }
 
@@ -412,6 +412,6 @@ impl Stored<Vec<i32>> for Channels {
 pub(crate) fn incoming(channel: Channel, at: &str) -> Result<Channel, Rejection> {
     match Channel::ALL.contains(&channel) {
         true => Ok(channel),
-        false => Err(unknown_word(at, channel.to_stored())),
+        false => Err(unknown_enum_value(at, channel.to_stored())),
     }
 }

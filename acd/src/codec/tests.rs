@@ -46,7 +46,7 @@ fn decoding_matches_previous_release_until_upgrade_is_finalised() {
     };
     let (mut later, known): (Vec<_>, Vec<_>) = samples.iter().partition(is_later);
     later.dedup_by_key(|later| variant(&later.command));
-    let read = |parts: &[&[u8]]| decode_submission_by(3, &parts.concat());
+    let read = |parts: &[&[u8]]| decode_submission_at_level(3, &parts.concat());
     let commands = older::LATER.iter().filter(|(path, _)| path.len() == 2);
     assert_eq!(later.len(), commands.count(), "the other rows are fields");
     for Submission { command: later, .. } in later {
@@ -74,10 +74,10 @@ fn newer_field_is_skipped_regardless_of_content() {
     let plain = Submission { way: None, ..samples::enqueue() };
     let with = |way: &[u8]| [&encode_submission(&plain)[..], way].concat();
     for way in ways {
-        assert_eq!(decode_submission_by(3, &with(way)).as_ref(), Ok(&plain), "{way:?}");
-        assert!(decode_submission_by(4, &with(way)).is_err(), "{way:?}");
+        assert_eq!(decode_submission_at_level(3, &with(way)).as_ref(), Ok(&plain), "{way:?}");
+        assert!(decode_submission_at_level(4, &with(way)).is_err(), "{way:?}");
     }
-    assert!(decode_submission_by(3, &with(&[0x73])).is_err(), "a group without an end");
+    assert!(decode_submission_at_level(3, &with(&[0x73])).is_err(), "a group without an end");
     // The decoder's recursion limit is 100. The submission, the command group and the newer command
     // use three levels.
     let command = |levels: usize| {
@@ -86,8 +86,8 @@ fn newer_field_is_skipped_regardless_of_content() {
         encode_varint(groups.len() as u64, &mut command);
         [command, groups].concat()
     };
-    assert_eq!(decode_submission_by(3, &with(&command(99))).as_ref(), Ok(&plain));
-    assert!(decode_submission_by(3, &with(&command(100))).is_err());
+    assert_eq!(decode_submission_at_level(3, &with(&command(99))).as_ref(), Ok(&plain));
+    assert!(decode_submission_at_level(3, &with(&command(100))).is_err());
 }
 
 #[test]

@@ -9,7 +9,7 @@ use crate::rejection::Rejection;
 
 /// The readers of a format's consecutive versions, oldest first. The last is the version that is
 /// written.
-pub(super) struct Readers<T: 'static> {
+pub(super) struct VersionReaders<T: 'static> {
     /// Name of the format, for error messages.
     pub what: &'static str,
     /// Each supported version with its reader.
@@ -19,16 +19,16 @@ pub(super) struct Readers<T: 'static> {
 /// Reads one version.
 pub(super) type Reader<T> = fn(Bytes) -> Result<T, Rejection>;
 
-impl<T> Readers<T> {
+impl<T> VersionReaders<T> {
     /// Decodes `bytes` as `version`, or rejects an unsupported version.
     pub fn read(&self, version: u32, bytes: Bytes) -> Result<T, Rejection> {
         match self.readers.iter().find(|(known, _)| *known == version) {
             Some((_, reader)) => reader(bytes),
-            None => Err(self.unknown(version)),
+            None => Err(self.unknown_version(version)),
         }
     }
 
-    fn unknown(&self, version: u32) -> Rejection {
+    fn unknown_version(&self, version: u32) -> Rejection {
         let what = self.what;
         let known = match self.readers {
             [(first, _), .., (last, _)] => format!("versions {first} to {last}"),

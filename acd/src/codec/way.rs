@@ -3,7 +3,7 @@
 use proto::stored::v1;
 
 use super::record::{any_duration, any_duration_or_none, any_time};
-use super::stored::{Stored, no_choice, stored_messages, stored_words};
+use super::stored::{Stored, missing_oneof, stored_messages, stored_words};
 use crate::ids::{AgentId, ContactId, QueueId, SiteId};
 use crate::rejection::Rejection;
 use crate::time::Millis;
@@ -65,7 +65,7 @@ impl Stored<Option<v1::moment::What>> for Happened {
 
     fn from_stored(stored: Option<v1::moment::What>, at: &'static str) -> Result<Self, Rejection> {
         use v1::moment as wire;
-        Ok(match stored.ok_or_else(|| no_choice(at))? {
+        Ok(match stored.ok_or_else(|| missing_oneof(at))? {
             wire::What::Enqueued(queue) => Self::Enqueued(QueueId::new(&queue)?),
             wire::What::Overflowed(wire::Overflowed { to, cause }) => Self::Overflowed {
                 to: QueueId::new(&to)?,

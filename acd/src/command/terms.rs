@@ -12,7 +12,7 @@ use crate::config::{CardRules, ChoiceList, Object};
 use crate::roles::Role::{
     self, Admin, Agent, Gateway, Ingress, Listener, Node, Operator, Supervisor, Viewer, Wallboard,
 };
-use crate::roles::{FOR_CUSTOMERS, FOR_WORK, Roles};
+use crate::roles::{AGENT_ACTION_ROLES, CUSTOMER_ACTION_ROLES, Roles};
 use crate::time::Millis;
 
 /// The metadata of a command, independent of its sender.
@@ -73,12 +73,12 @@ impl SentBy {
     }
 }
 
-const ONLY_LEADER: &str = "only the leader writes this";
-const BEGINS_OFFLINE: &str = "a cluster begins offline";
-const BY_TOKEN: &str = "nodes join by tokens, and go when they have been retired";
-const BY_ISLANDS: &str = "islands begin by Islands.Begin, and end by Islands.End";
-const HEARD: &str = "what is heard of sites and nodes only the leader reports";
-const IS_WRONG: &str = "what is wrong only the leader reports";
+const LEADER_ONLY_REASON: &str = "only the leader writes this";
+const OFFLINE_BOOTSTRAP_REASON: &str = "a cluster begins offline";
+const JOIN_TOKEN_REASON: &str = "nodes join by tokens, and go when they have been retired";
+const ISLAND_API_REASON: &str = "islands begin by Islands.Begin, and end by Islands.End";
+const LIVENESS_REPORT_REASON: &str = "what is heard of sites and nodes only the leader reports";
+const ALARM_REPORT_REASON: &str = "what is wrong only the leader reports";
 
 /// Returns the metadata of a high-volume, unaudited command from an ingress, agent, gateway or
 /// node.
@@ -97,18 +97,18 @@ fn work<'a>(since: u32, roles: Roles) -> Terms<'a> {
 }
 
 /// Returns the metadata of a command that only nodes may submit.
-fn reported<'a>(since: u32, why: &'static str) -> Terms<'a> {
+fn node_only_terms<'a>(since: u32, why: &'static str) -> Terms<'a> {
     Terms { limit: Limit::Whole, sent_by: SentBy::Nodes(why), ..work(since, Roles::of(&[Node])) }
 }
 
 /// Returns the metadata of an administrative command that affects the whole centre.
-fn administration<'a>(name: &'static str, since: u32, roles: &[Role]) -> Terms<'a> {
+fn admin_terms<'a>(name: &'static str, since: u32, roles: &[Role]) -> Terms<'a> {
     Terms { name: Some(name), limit: Limit::Whole, ..work(since, Roles::of(roles)) }
 }
 
 /// Returns the metadata of an administrative command that is allowed within a scope.
 fn steering<'a>(name: &'static str, since: u32, roles: &[Role]) -> Terms<'a> {
-    Terms { limit: Limit::Within, ..administration(name, since, roles) }
+    Terms { limit: Limit::Within, ..admin_terms(name, since, roles) }
 }
 
 impl<'a> Terms<'a> {
@@ -121,15 +121,15 @@ impl<'a> Terms<'a> {
         Self { subject: subject.into(), ..self }
     }
 
-    fn by_method(self, why: &'static str) -> Self {
+    fn via_dedicated_method(self, why: &'static str) -> Self {
         Self { sent_by: SentBy::Method(why), ..self }
     }
 
-    fn by_nodes(self, why: &'static str) -> Self {
+    fn nodes_only(self, why: &'static str) -> Self {
         Self { sent_by: SentBy::Nodes(why), ..self }
     }
 
-    fn moving_time(self) -> Self {
+    fn advancing_time(self) -> Self {
         Self { moves_time: true, ..self }
     }
 }
@@ -138,15 +138,15 @@ impl Command {
     /// Returns the command's metadata.
     pub fn terms(&self) -> Terms<'_> {
         match self {
-            Self::Cluster(command) => of_cluster(command),
-            Self::Contact(command) => of_contact(command),
-            Self::Work(command) => of_work(command),
+            Self::Cluster(command) => cluster_terms(command),
+            Self::Contact(command) => contact_terms(command),
+            Self::Work(command) => work_terms(command),
             Self::Agent(command) => of_agent(command).about(command.subject()),
-            Self::Site(command) => of_site(command).about(command.subject()),
-            Self::Config(command) => of_config(command),
-            Self::Identity(command) => of_identity(command),
-            Self::Drill(command) => of_drill(command),
-            Self::Duty(command) => of_duty(command),
+            Self::Site(command) => site_terms(command).about(command.subject()),
+            Self::Config(command) => config_terms(command),
+            Self::Identity(command) => identity_terms(command),
+            Self::Drill(command) => drill_terms(command),
+            Self::Duty(command) => operations_terms(command),
         }
     }
 
@@ -156,52 +156,53 @@ impl Command {
     }
 }
 
-fn of_cluster(command: &ClusterCommand) -> Terms<'_> {
+fn cluster_terms(command: &ClusterCommand) -> Terms<'_> {
     use ClusterCommand as C;
     match command {
-        C::Tick | C::Checkpoint { .. } => reported(1, ONLY_LEADER),
-        C::TermStarted { .. } => reported(1, ONLY_LEADER).moving_time(),
-        C::ExtendCalendar { .. } | C::ExtendDays { .. } => reported(3, ONLY_LEADER),
+        C::Tick | C::Checkpoint { .. } => node_only_terms(1, LEADER_ONLY_REASON),
+        C::TermStarted { .. } => node_only_terms(1, LEADER_ONLY_REASON).advancing_time(),
+        C::ExtendCalendar { .. } | C::ExtendDays { .. } => node_only_terms(3, LEADER_ONLY_REASON),
         // `Recovered` is newer than level 1 but always accepted, because recovery starts from one
         // node whose binary knows it. The cluster then moves to at least the level that introduced
         // it, so that no binary that cannot read it joins.
-        C::Init { .. } => administration("init", 1, &[Node]).by_nodes(BEGINS_OFFLINE),
-        C::Recovered { .. } => administration("recover", 1, &[Node]).by_nodes(BEGINS_OFFLINE),
+        C::Init { .. } => admin_terms("init", 1, &[Node]).nodes_only(OFFLINE_BOOTSTRAP_REASON),
+        C::Recovered { .. } => {
+            admin_terms("recover", 1, &[Node]).nodes_only(OFFLINE_BOOTSTRAP_REASON)
+        }
         C::SetTime { .. } => {
-            administration("set time", 1, &[Node]).by_nodes(ONLY_LEADER).moving_time()
+            admin_terms("set time", 1, &[Node]).nodes_only(LEADER_ONLY_REASON).advancing_time()
         }
         C::AdvanceTo { .. } => {
-            let terms = work(1, Roles::of(&[Gateway, Operator, Node])).moving_time();
+            let terms = work(1, Roles::of(&[Gateway, Operator, Node])).advancing_time();
             Terms { limit: Limit::Whole, ..terms }
         }
-        C::RaiseVersion { .. } => administration("cluster finalize-upgrade", 1, &[Admin])
-            .by_nodes("the version of the rules is raised by Administration.FinalizeUpgrade"),
-        C::TransferLeader { .. } => {
-            administration("cluster transfer-leader", 1, &[Operator, Admin])
-                .by_nodes("the lead is moved by Administration.TransferLeader")
-        }
-        C::BackUp { .. } => administration("snapshot save", 2, &[Admin])
-            .by_nodes("backups are taken by Backups.Save"),
+        C::RaiseVersion { .. } => admin_terms("cluster finalize-upgrade", 1, &[Admin])
+            .nodes_only("the version of the rules is raised by Administration.FinalizeUpgrade"),
+        C::TransferLeader { .. } => admin_terms("cluster transfer-leader", 1, &[Operator, Admin])
+            .nodes_only("the lead is moved by Administration.TransferLeader"),
+        C::BackUp { .. } => admin_terms("snapshot save", 2, &[Admin])
+            .nodes_only("backups are taken by Backups.Save"),
         C::Isolated { .. } => {
-            let terms = administration("node island begin", 4, &[Node, Operator, Admin]);
-            terms.by_nodes(BY_ISLANDS).moving_time()
+            let terms = admin_terms("node island begin", 4, &[Node, Operator, Admin]);
+            terms.nodes_only(ISLAND_API_REASON).advancing_time()
         }
         C::EndIsland { site } => {
-            let terms = administration("node island end", 4, &[Node, Operator, Admin]);
-            terms.by_nodes(BY_ISLANDS).about(site)
+            let terms = admin_terms("node island end", 4, &[Node, Operator, Admin]);
+            terms.nodes_only(ISLAND_API_REASON).about(site)
         }
-        C::Adopt { .. } => reported(4, "the node of an island hands it back"),
+        C::Adopt { .. } => node_only_terms(4, "the node of an island hands it back"),
         // Also submitted by a node that restores a backup.
-        C::Erase { .. } => administration("customer erase", 3, &[Admin, Node])
-            .by_nodes("customers are erased by Administration.EraseCustomer"),
+        C::Erase { .. } => admin_terms("customer erase", 3, &[Admin, Node])
+            .nodes_only("customers are erased by Administration.EraseCustomer"),
     }
 }
 
-fn of_contact(command: &ContactCommand) -> Terms<'_> {
+fn contact_terms(command: &ContactCommand) -> Terms<'_> {
     use ContactCommand as C;
     match command {
         C::Enqueue(enqueue) => {
-            let terms = Terms { limit: Limit::Within, is_arrival: true, ..work(1, FOR_CUSTOMERS) };
+            let terms =
+                Terms { limit: Limit::Within, is_arrival: true, ..work(1, CUSTOMER_ACTION_ROLES) };
             terms.about(&enqueue.queue)
         }
         C::HangUp { .. }
@@ -210,21 +211,23 @@ fn of_contact(command: &ContactCommand) -> Terms<'_> {
         | C::RequestCallback { .. }
         | C::SetRecording { .. }
         | C::RecordCsat { .. }
-        | C::Reattach { .. } => work(1, FOR_CUSTOMERS),
-        C::BridgeFailedBecause { .. } | C::WithdrawCallback { .. } => work(3, FOR_CUSTOMERS),
-        C::ListenerCalled { .. } | C::OnTheLine { .. } => work(4, FOR_CUSTOMERS),
+        | C::Reattach { .. } => work(1, CUSTOMER_ACTION_ROLES),
+        C::BridgeFailedBecause { .. } | C::WithdrawCallback { .. } => {
+            work(3, CUSTOMER_ACTION_ROLES)
+        }
+        C::ListenerCalled { .. } | C::OnTheLine { .. } => work(4, CUSTOMER_ACTION_ROLES),
         C::Attach { .. } | C::Detach { .. } => work(1, Roles::of(&[Node, Ingress, Gateway])),
         C::Move { contact, .. } => steering("contact move", 1, &[Supervisor]).about(contact),
         C::Remove { contact } => steering("contact remove", 1, &[Supervisor]).about(contact),
         C::Overhear { contact, .. } => steering("agent listen", 3, &[Supervisor]).about(contact),
         // Only a node can look up a contact's recording.
         C::PlayRecording { contact, .. } => steering("recording play", 3, &[Listener])
-            .by_nodes("recordings are played by Administration.PlayRecording")
+            .nodes_only("recordings are played by Administration.PlayRecording")
             .about(contact),
     }
 }
 
-fn of_work(command: &WorkCommand) -> Terms<'_> {
+fn work_terms(command: &WorkCommand) -> Terms<'_> {
     use WorkCommand as W;
     let since = match command {
         // Older binaries cannot decode a number as the target.
@@ -246,7 +249,7 @@ fn of_work(command: &WorkCommand) -> Terms<'_> {
         | W::Transfer { .. }
         | W::Consult { .. } => 1,
     };
-    work(since, FOR_WORK)
+    work(since, AGENT_ACTION_ROLES)
 }
 
 fn of_agent(command: &AgentCommand) -> Terms<'_> {
@@ -269,41 +272,41 @@ fn of_agent(command: &AgentCommand) -> Terms<'_> {
 
 /// Returns the metadata of a site command. These affect all queues, so none is allowed within a
 /// scope.
-fn of_site(command: &SiteCommand) -> Terms<'_> {
+fn site_terms(command: &SiteCommand) -> Terms<'_> {
     use SiteCommand as S;
     match command {
-        S::Put { .. } => administration("site put", 1, &[Admin, Operator]),
-        S::Delete { .. } => administration("site delete", 1, &[Admin]),
-        S::AddNode { .. } => administration("node add", 1, &[Admin]).by_nodes(BY_TOKEN),
-        S::IssueToken { .. } => administration("cluster join-token", 1, &[Admin]),
-        S::IssueReplacementToken { .. } => administration("cluster join-token", 5, &[Admin]),
-        S::RevokeToken { .. } => administration("cluster revoke-token", 1, &[Admin]),
-        S::SetNodeRole { .. } => administration("node role", 1, &[Admin]),
-        S::RetireNode { .. } => administration("node remove", 1, &[Admin]),
-        S::KeepNode { .. } => administration("node keep", 2, &[Admin])
-            .by_method("nodes are kept by Administration.SteerSite"),
-        S::MoveNode { .. } => administration("node address", 4, &[Admin]),
-        S::DeclareLost { .. } => administration("site failover --unplanned", 1, &[Operator]),
-        S::Drain { .. } => administration("site drain", 1, &[Operator]),
-        S::CancelDrain { .. } => administration("site cancel-drain", 1, &[Operator]),
-        S::Return { .. } => administration("site return", 1, &[Operator]),
-        S::RedeemToken { .. } => administration("node join", 1, &[Node]).by_nodes(BY_TOKEN),
-        S::RemoveNode { .. } => reported(1, BY_TOKEN),
+        S::Put { .. } => admin_terms("site put", 1, &[Admin, Operator]),
+        S::Delete { .. } => admin_terms("site delete", 1, &[Admin]),
+        S::AddNode { .. } => admin_terms("node add", 1, &[Admin]).nodes_only(JOIN_TOKEN_REASON),
+        S::IssueToken { .. } => admin_terms("cluster join-token", 1, &[Admin]),
+        S::IssueReplacementToken { .. } => admin_terms("cluster join-token", 5, &[Admin]),
+        S::RevokeToken { .. } => admin_terms("cluster revoke-token", 1, &[Admin]),
+        S::SetNodeRole { .. } => admin_terms("node role", 1, &[Admin]),
+        S::RetireNode { .. } => admin_terms("node remove", 1, &[Admin]),
+        S::KeepNode { .. } => admin_terms("node keep", 2, &[Admin])
+            .via_dedicated_method("nodes are kept by Administration.SteerSite"),
+        S::MoveNode { .. } => admin_terms("node address", 4, &[Admin]),
+        S::DeclareLost { .. } => admin_terms("site failover --unplanned", 1, &[Operator]),
+        S::Drain { .. } => admin_terms("site drain", 1, &[Operator]),
+        S::CancelDrain { .. } => admin_terms("site cancel-drain", 1, &[Operator]),
+        S::Return { .. } => admin_terms("site return", 1, &[Operator]),
+        S::RedeemToken { .. } => admin_terms("node join", 1, &[Node]).nodes_only(JOIN_TOKEN_REASON),
+        S::RemoveNode { .. } => node_only_terms(1, JOIN_TOKEN_REASON),
         S::NodeLost { .. }
         | S::Suspect { .. }
         | S::Heard { .. }
         | S::Lost { .. }
-        | S::CaughtUp { .. } => reported(1, HEARD),
+        | S::CaughtUp { .. } => node_only_terms(1, LIVENESS_REPORT_REASON),
     }
 }
 
 /// Returns the metadata of a configuration command. Scoped supervisors may close their queues and
 /// move their agents; all other configuration is centre-wide.
-fn of_config(command: &ConfigCommand) -> Terms<'_> {
+fn config_terms(command: &ConfigCommand) -> Terms<'_> {
     use ConfigCommand as C;
     let steering = |name, roles| steering(name, 1, roles);
-    let first = |name, role| administration(name, 1, &[role]);
-    let third = |name, role| administration(name, 3, &[role]);
+    let first = |name, role| admin_terms(name, 1, &[role]);
+    let third = |name, role| admin_terms(name, 3, &[role]);
     match command {
         C::CloseQueue { queue, .. } => {
             steering("queue close", &[Supervisor, Operator]).about(queue)
@@ -322,7 +325,7 @@ fn of_config(command: &ConfigCommand) -> Terms<'_> {
         C::PutAgent { config, .. } => first("agent put", Supervisor).about(&config.id),
         C::DeleteAgent { agent, .. } => first("agent delete", Supervisor).about(agent),
         C::PutPrincipal { principal, roles, .. } => {
-            administration("principal put", since_roles([*roles]), &[Admin]).about(principal)
+            admin_terms("principal put", min_level_for_roles([*roles]), &[Admin]).about(principal)
         }
         C::DeletePrincipal { principal, .. } => first("principal delete", Admin).about(principal),
         C::PutSettings { .. } => first("settings put", Admin),
@@ -335,13 +338,15 @@ fn of_config(command: &ConfigCommand) -> Terms<'_> {
                 }
                 Object::Queue(queue) => ("queue put", &[Supervisor], (&queue.config.id).into()),
                 Object::Agent(agent) => ("agent put", &[Supervisor], (&agent.config.id).into()),
-                Object::Choice(choice) => {
-                    (put_choice(choice.config.list), &[Supervisor], (&choice.config.id).into())
-                }
+                Object::Choice(choice) => (
+                    put_code_audit_name(choice.config.list),
+                    &[Supervisor],
+                    (&choice.config.id).into(),
+                ),
                 Object::Principal(principal) => ("principal put", &[Admin], (&principal.id).into()),
                 Object::Settings(_) => ("settings put", &[Admin], Subject::Centre),
             };
-            administration(name, put.rules.max(Put::SINCE), roles).about(subject)
+            admin_terms(name, put.rules.max(Put::SINCE), roles).about(subject)
         }
         C::PutCard { queue, rules, .. } => {
             // A CRM integration sends customer data outside the contact centre.
@@ -352,8 +357,8 @@ fn of_config(command: &ConfigCommand) -> Terms<'_> {
         C::PutRetention { .. } => third("settings keep", Admin),
         C::PutProvider { provider, .. } => {
             let groups = provider.iter().flat_map(|provider| &provider.roles);
-            let since = since_roles(groups.map(|group| group.roles));
-            administration("settings sign-in", since.max(3), &[Admin])
+            let since = min_level_for_roles(groups.map(|group| group.roles));
+            admin_terms("settings sign-in", since.max(3), &[Admin])
         }
         C::PutCustomerAttributes { .. } => third("settings customer-attributes", Admin),
         C::PutTimetable { of: None, .. } => third("timetable put", Admin),
@@ -366,7 +371,9 @@ fn of_config(command: &ConfigCommand) -> Terms<'_> {
         C::PutRecording { queue, .. } => third("queue recording", Supervisor).about(queue),
         C::PutPhone { agent, .. } => third("agent phone", Supervisor).about(agent),
         C::PutTeams { agent, .. } => third("agent teams", Supervisor).about(agent),
-        C::PutChoice { config, .. } => third(put_choice(config.list), Supervisor).about(&config.id),
+        C::PutChoice { config, .. } => {
+            third(put_code_audit_name(config.list), Supervisor).about(&config.id)
+        }
         C::DeleteChoice { list, choice, .. } => {
             let name = match list {
                 ChoiceList::Breaks => "break delete",
@@ -379,7 +386,7 @@ fn of_config(command: &ConfigCommand) -> Terms<'_> {
 }
 
 /// Returns the lowest feature level that has all of these roles. Older binaries cannot decode them.
-fn since_roles(roles: impl IntoIterator<Item = Roles>) -> u32 {
+fn min_level_for_roles(roles: impl IntoIterator<Item = Roles>) -> u32 {
     let since = roles.into_iter().map(|roles| match roles {
         roles if roles.contains(Wallboard) => 4,
         roles if roles.contains(Listener) => 3,
@@ -388,22 +395,22 @@ fn since_roles(roles: impl IntoIterator<Item = Roles>) -> u32 {
     since.max().unwrap_or(1)
 }
 
-fn put_choice(list: ChoiceList) -> &'static str {
+fn put_code_audit_name(list: ChoiceList) -> &'static str {
     match list {
         ChoiceList::Breaks => "break put",
         ChoiceList::Dispositions => "disposition put",
     }
 }
 
-fn of_identity(command: &IdentityCommand) -> Terms<'_> {
+fn identity_terms(command: &IdentityCommand) -> Terms<'_> {
     use IdentityCommand as I;
     let (name, since, subject) = match command {
         I::Issue { principal, instead, .. } => {
             (if *instead { "identity rotate" } else { "identity issue" }, 2, principal.into())
         }
         I::Renew { principal, .. } => {
-            return administration("identity renew", 5, &[Node])
-                .by_nodes("certificates are renewed by GatewayCertificates.Renew")
+            return admin_terms("identity renew", 5, &[Node])
+                .nodes_only("certificates are renewed by GatewayCertificates.Renew")
                 .about(principal);
         }
         I::Revoke { principal, .. } => ("identity revoke", 2, principal.into()),
@@ -422,33 +429,35 @@ fn of_identity(command: &IdentityCommand) -> Terms<'_> {
         I::Vouch { roles, limits, .. } => {
             let all = limits.iter().map(|limit| limit.roles).chain([*roles]);
             let why = "only nodes tell for whom the OpenID provider vouches";
-            return reported(since_roles(all).max(3), why);
+            return node_only_terms(min_level_for_roles(all).max(3), why);
         }
     };
-    administration(name, since, &[Admin]).about(subject)
+    admin_terms(name, since, &[Admin]).about(subject)
 }
 
-fn of_drill(command: &DrillCommand) -> Terms<'_> {
+fn drill_terms(command: &DrillCommand) -> Terms<'_> {
     match command {
-        DrillCommand::Start { plan, .. } => administration("drill run", 2, &[Operator, Admin])
-            .by_method("drills begin by Administration.SteerDrill")
+        DrillCommand::Start { plan, .. } => admin_terms("drill run", 2, &[Operator, Admin])
+            .via_dedicated_method("drills begin by Administration.SteerDrill")
             .about(plan.site()),
-        DrillCommand::Isolate { plan, .. } => administration("drill run", 4, &[Operator, Admin])
-            .by_method("drills begin by Administration.SteerDrill")
+        DrillCommand::Isolate { plan, .. } => admin_terms("drill run", 4, &[Operator, Admin])
+            .via_dedicated_method("drills begin by Administration.SteerDrill")
             .about(plan.site()),
-        DrillCommand::Abort { .. } => administration("drill abort", 2, &[Operator, Admin, Node]),
-        DrillCommand::End { .. } => reported(2, "that a drill is over only the leader reports"),
+        DrillCommand::Abort { .. } => admin_terms("drill abort", 2, &[Operator, Admin, Node]),
+        DrillCommand::End { .. } => {
+            node_only_terms(2, "that a drill is over only the leader reports")
+        }
     }
 }
 
-fn of_duty(command: &DutyCommand) -> Terms<'_> {
+fn operations_terms(command: &DutyCommand) -> Terms<'_> {
     use DutyCommand as D;
-    let on_duty = |name| administration(name, 2, &[Supervisor, Operator, Admin]);
+    let on_duty = |name| admin_terms(name, 2, &[Supervisor, Operator, Admin]);
     let for_oneself = |terms| Terms { limit: Limit::Own, ..terms };
     let for_anybody = |name| {
         // Wallboards have no sessions and read no customer data.
         let anybody = [Viewer, Supervisor, Operator, Admin, Agent, Listener, Ingress, Gateway];
-        for_oneself(administration(name, 3, &anybody))
+        for_oneself(admin_terms(name, 3, &anybody))
     };
     let terms = match command {
         D::Elevate { .. } => for_oneself(on_duty("elevate")),
@@ -457,10 +466,10 @@ fn of_duty(command: &DutyCommand) -> Terms<'_> {
         D::AcknowledgeAlarm { alarm } => on_duty("alarm acknowledge").about(alarm),
         D::ShelveAlarm { alarm, duration: Millis::ZERO } => on_duty("alarm unshelve").about(alarm),
         D::ShelveAlarm { alarm, .. } => on_duty("alarm shelve").about(alarm),
-        D::RaiseAlarm { .. } | D::ClearAlarm { .. } => reported(2, IS_WRONG),
+        D::RaiseAlarm { .. } | D::ClearAlarm { .. } => node_only_terms(2, ALARM_REPORT_REASON),
         D::SignIn { session, .. } => {
             let terms =
-                for_anybody("sign in").by_nodes("only the SSH log-in of a node reports sign-ins");
+                for_anybody("sign in").nodes_only("only the SSH log-in of a node reports sign-ins");
             match session {
                 Some(_) => terms,
                 // The use of a key. See `roles::needed_at` for earlier feature levels.
@@ -469,10 +478,10 @@ fn of_duty(command: &DutyCommand) -> Terms<'_> {
         }
         D::SignOut { .. } => for_anybody("sign out"),
         D::SetPassword { .. } => for_anybody("choose a password")
-            .by_nodes("passwords are chosen by SignIn.WithInvitation"),
+            .nodes_only("passwords are chosen by SignIn.WithInvitation"),
         D::Read { contact, customer, .. } => {
             let terms = |name| {
-                Terms { since: 4, ..for_anybody(name) }.by_nodes("nodes tell who reads what")
+                Terms { since: 4, ..for_anybody(name) }.nodes_only("nodes tell who reads what")
             };
             match contact {
                 Some(contact) if *customer => terms("customer show").about(contact),
@@ -490,7 +499,7 @@ fn of_duty(command: &DutyCommand) -> Terms<'_> {
             };
             let subject = contact.as_ref().map_or(Subject::Centre, Subject::Contact);
             Terms { since: crate::rules::LEVEL_5, subject, ..for_anybody(name) }
-                .by_nodes("nodes tell who reads what")
+                .nodes_only("nodes tell who reads what")
         }
     };
     // Only shelving needs an elevation, because it hides an alarm from others. Acknowledging does

@@ -147,17 +147,19 @@ impl CardUrl {
         };
         let what = "braces in a URL hold names of attributes, and stand behind the server";
         let wrong = Rejection::InvalidConfig { what };
-        let example = fill(text, |name| is_name(name).then(|| "x".to_owned()));
+        let example = fill_template(text, |name| is_name(name).then(|| "x".to_owned()));
         let Some(example) = example else { return Err(wrong) };
         check_url(&example)?;
-        if !parts(&example).is_some_and(|(scheme, server, _)| is_private(scheme, server)) {
+        if !split_url(&example)
+            .is_some_and(|(scheme, server, _)| is_secure_transport(scheme, server))
+        {
             let what = "what agents see comes over https://, or from their own machine";
             return Err(Rejection::InvalidConfig { what });
         }
         // A caller must not be able to choose the host.
         let is_behind = text
             .split_once('{')
-            .is_none_or(|(fixed, _)| parts(fixed).is_some_and(|(_, _, path)| !path.is_empty()));
+            .is_none_or(|(fixed, _)| split_url(fixed).is_some_and(|(_, _, path)| !path.is_empty()));
         if is_behind { Ok(Self(EcoString::from(text))) } else { Err(wrong) }
     }
 
@@ -182,14 +184,14 @@ impl CardUrl {
         attributes: &Attributes,
     ) -> Option<String> {
         let attribute = |name: &str| attributes.value(name).unwrap_or_default();
-        let url = fill(&self.0, |name| {
+        let url = fill_template(&self.0, |name| {
             Some(match name {
                 "contact" => contact.as_str().to_owned(),
                 "from" if channel == Channel::Outgoing => attribute("to"),
                 name => attribute(name),
             })
         });
-        url.filter(|url| url.len() <= limits::FILLED_URL_BYTES_MAX && !climbs(url))
+        url.filter(|url| url.len() <= limits::FILLED_URL_BYTES_MAX && !has_dot_segment(url))
     }
 }
 
@@ -202,12 +204,12 @@ fn check_length(text: &str) -> Result<(), Rejection> {
 }
 
 fn check_url(url: &str) -> Result<(), Rejection> {
-    if !parts(url).is_some_and(|(scheme, server, _)| is_server(scheme, server)) {
+    if !split_url(url).is_some_and(|(scheme, server, _)| is_valid_authority(scheme, server)) {
         let what = "a URL begins with https:// and the name of a server";
         return Err(Rejection::InvalidConfig { what });
     }
     let is_plain = |b: u8| b.is_ascii_alphanumeric() || b"-._~:/?#[]@!$&'()*+,;=%".contains(&b);
-    if !url.bytes().all(is_plain) || climbs(url) {
+    if !url.bytes().all(is_plain) || has_dot_segment(url) {
         let what = "a URL has no spaces, no letters beyond ASCII and no folders of dots";
         return Err(Rejection::InvalidConfig { what });
     }
@@ -215,7 +217,7 @@ fn check_url(url: &str) -> Result<(), Rejection> {
 }
 
 /// Splits a URL into scheme, authority and remainder.
-fn parts(url: &str) -> Option<(&str, &str, &str)> {
+fn split_url(url: &str) -> Option<(&str, &str, &str)> {
     let (scheme, rest) = url.split_once("://")?;
     let (server, path) = rest.split_at(rest.find(['/', '?', '#']).unwrap_or(rest.len()));
     Some((scheme, server, path))
@@ -223,11 +225,11 @@ fn parts(url: &str) -> Option<(&str, &str, &str)> {
 
 /// Returns a URL's scheme and authority.
 fn origin(url: &str) -> &str {
-    let path = parts(url).map_or(0, |(_, _, path)| path.len());
+    let path = split_url(url).map_or(0, |(_, _, path)| path.len());
     &url[..url.len() - path]
 }
 
-fn is_server(scheme: &str, server: &str) -> bool {
+fn is_valid_authority(scheme: &str, server: &str) -> bool {
     let (host, port) = server.split_once(':').unwrap_or((server, "443"));
     let is_port = port.bytes().all(|b| b.is_ascii_digit()) && port.parse::<u16>().is_ok();
     let is_part = |part: &str| {
@@ -241,15 +243,15 @@ fn is_server(scheme: &str, server: &str) -> bool {
 }
 
 /// Returns whether the connection is safe from eavesdropping: HTTPS or loopback.
-fn is_private(scheme: &str, server: &str) -> bool {
+fn is_secure_transport(scheme: &str, server: &str) -> bool {
     let host = server.split(':').next().unwrap_or_default();
     let is_loopback = |address: Ipv4Addr| address.is_loopback();
     scheme == "https" || host == "localhost" || host.parse().is_ok_and(is_loopback)
 }
 
 /// Returns whether the path has a dot segment, such as `/../`.
-fn climbs(url: &str) -> bool {
-    let path = parts(url).map_or("", |(_, _, path)| path);
+fn has_dot_segment(url: &str) -> bool {
+    let path = split_url(url).map_or("", |(_, _, path)| path);
     let path = path.split(['?', '#']).next().unwrap_or_default();
     path.split('/').any(|part| {
         let part = part.to_ascii_lowercase().replace("%2e", ".");
@@ -259,13 +261,13 @@ fn climbs(url: &str) -> bool {
 
 /// Substitutes encoded values for the placeholders. Returns `None` if a value is missing, a brace
 /// is unclosed or the result is too long.
-fn fill(template: &str, value: impl Fn(&str) -> Option<String>) -> Option<String> {
+fn fill_template(template: &str, value: impl Fn(&str) -> Option<String>) -> Option<String> {
     let mut url = String::with_capacity(template.len());
     let mut rest = template;
     while let Some((before, after)) = rest.split_once('{') {
         let (name, after) = after.split_once('}')?;
         url.push_str(before);
-        encode(&value(name)?, &mut url);
+        percent_encode(&value(name)?, &mut url);
         if url.len() > limits::FILLED_URL_BYTES_MAX {
             return None;
         }
@@ -276,13 +278,13 @@ fn fill(template: &str, value: impl Fn(&str) -> Option<String>) -> Option<String
 }
 
 /// Percent-encodes all but the unreserved characters (RFC 3986, section 2.3).
-fn encode(value: &str, url: &mut String) {
-    const DIGITS: &[u8; 16] = b"0123456789ABCDEF";
+fn percent_encode(value: &str, url: &mut String) {
+    const HEX_DIGITS: &[u8; 16] = b"0123456789ABCDEF";
     for byte in value.bytes() {
         if byte.is_ascii_alphanumeric() || b"-._~".contains(&byte) {
             url.push(char::from(byte));
         } else {
-            let digits = [byte >> 4, byte & 15].map(|digit| DIGITS[usize::from(digit)]);
+            let digits = [byte >> 4, byte & 15].map(|digit| HEX_DIGITS[usize::from(digit)]);
             url.push('%');
             url.extend(digits.map(char::from));
         }

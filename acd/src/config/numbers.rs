@@ -9,7 +9,7 @@ use core::net::Ipv4Addr;
 
 use super::in_range;
 use crate::naming::{Dialling, canonical, is_withheld, plain};
-use crate::record::each_once;
+use crate::record::deduplicated;
 use crate::rejection::Rejection;
 
 /// Maximum digits in a country code.
@@ -20,7 +20,7 @@ const CODE_DIGITS_MAX: usize = 5;
 const NUMBER_DIGITS_MAX: u32 = 15;
 /// Minimum digits for a string without a leading 0 to count as a number with its country code.
 /// Messenger ids have up to 10.
-const WHOLE_DIGITS_MIN: usize = 11;
+const INTERNATIONAL_DIGITS_MIN: usize = 11;
 
 /// Where a text comes from, which decides whether bare digits are a telephone number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -114,7 +114,7 @@ pub(crate) fn recorded_names(
         })
     };
     let name = canonical(written).into_owned();
-    let is_number = is_no_id(&name) || written.trim_start().starts_with('(');
+    let is_number = is_unambiguous_number(&name) || written.trim_start().starts_with('(');
     let whole = if is_number { meant(&name) } else { None };
     let whole = whole.unwrap_or_else(|| name.clone());
     let abroad = whole.strip_prefix('+');
@@ -123,14 +123,14 @@ pub(crate) fn recorded_names(
         let rest = abroad?.strip_prefix(country.as_str())?;
         Some([format!("{national}{rest}"), format!("{country}{rest}")])
     });
-    let shown = each_once(shown.flatten()).into_iter();
-    let shown = shown.filter(|it| is_no_id(it) && meant(it).as_ref() == Some(&whole));
-    each_once([whole.clone(), name].into_iter().chain(shown))
+    let shown = deduplicated(shown.flatten()).into_iter();
+    let shown = shown.filter(|it| is_unambiguous_number(it) && meant(it).as_ref() == Some(&whole));
+    deduplicated([whole.clone(), name].into_iter().chain(shown))
 }
 
 /// Returns whether `name` can only be a telephone number, in dialled form or with a country code.
 /// Other digit strings may be messenger ids.
-fn is_no_id(name: &str) -> bool {
+fn is_unambiguous_number(name: &str) -> bool {
     let are_digits = || name.bytes().all(|byte| byte.is_ascii_digit());
-    name.starts_with('0') || name.len() >= WHOLE_DIGITS_MIN && are_digits()
+    name.starts_with('0') || name.len() >= INTERNATIONAL_DIGITS_MIN && are_digits()
 }

@@ -46,7 +46,7 @@ macro_rules! options {
             }
 
             /// Returns `self` with the fields newer than feature level `rules` taken from `there`.
-            pub(crate) fn or_later_of(self, there: Self, rules: u32) -> Self {
+            pub(crate) fn with_newer_fields(self, there: Self, rules: u32) -> Self {
                 Self { $($field: if $since > rules { there.$field } else { self.$field },)* }
             }
 
@@ -176,7 +176,7 @@ mod tests {
     #[test]
     fn fields_above_senders_level_are_preserved() {
         let there = Sample { share: 1, within: Millis(8), short: Millis(9) };
-        let put = |rules| sample().or_later_of(there.clone(), rules);
+        let put = |rules| sample().with_newer_fields(there.clone(), rules);
         assert_eq!(put(3), there);
         assert_eq!(put(4), Sample { share: 3, ..there.clone() });
         assert_eq!(put(5), Sample { short: Millis(9), ..sample() });

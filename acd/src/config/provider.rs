@@ -6,7 +6,7 @@ use super::agent::{limit, unique};
 use crate::digest::Digest;
 use crate::limits;
 use crate::rejection::Rejection;
-use crate::roles::{Role, Roles, UNLIMITED};
+use crate::roles::{Role, Roles, UNSCOPED_ROLES};
 use crate::scope::{RoleLimit, Scope};
 use crate::text::Label;
 
@@ -76,7 +76,7 @@ impl Provider {
             if scope.is_everything() {
                 continue;
             }
-            if of.roles.any_of(UNLIMITED) {
+            if of.roles.any_of(UNSCOPED_ROLES) {
                 return Err(Rejection::InvalidConfig {
                     what: "admins and gateways have no limits",
                 });

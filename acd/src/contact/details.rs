@@ -60,7 +60,7 @@ impl Details {
         let mut at = self.earlier.partition_point(|earlier| earlier.token < token);
         if self.earlier.get(at).is_none_or(|earlier| earlier.token != token) {
             if self.earlier.len() >= usize::from(limits::TRANSFERS_PER_CONTACT_MAX) {
-                self.join_first();
+                self.merge_oldest_parts();
                 at = at.saturating_sub(1);
             }
             let (disposition, resolved, notes) = (None, None, None);
@@ -71,7 +71,7 @@ impl Details {
     }
 
     /// Merges the first two agents' parts to make room for another.
-    fn join_first(&mut self) {
+    fn merge_oldest_parts(&mut self) {
         let Earlier { token: _, disposition, resolved, wrap_up, notes } = self.earlier.remove(0);
         if let Some(notes) = notes {
             self.notes = Some(self.notes.take().unwrap_or_default().and(&notes));

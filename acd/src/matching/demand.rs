@@ -3,7 +3,7 @@
 use alloc::{collections::BTreeMap, vec::Vec};
 
 use super::fit::{Demand, DemandKey, Fit};
-use super::numbered::Numbered;
+use super::numbered::ClassSlab;
 use super::supply::Lane;
 use crate::bits::{DenseBits, Members, Tiers};
 use crate::channel::{Media, Medium};
@@ -36,8 +36,8 @@ const NOBODY: QueuePosition = QueuePosition { effective: i64::MAX, seq: Seq(u64:
 
 /// All demand classes.
 #[derive(Clone, Default)]
-pub(super) struct Demands {
-    classes: Numbered<DemandClass>,
+pub(super) struct DemandClasses {
+    classes: ClassSlab<DemandClass>,
     /// The class of each contact, by slot.
     at: Vec<Option<u32>>,
     heads: Vec<QueuePosition>,
@@ -46,7 +46,7 @@ pub(super) struct Demands {
     pub(super) occupied: usize,
 }
 
-impl Demands {
+impl DemandClasses {
     pub(super) fn class(&self, number: u32) -> &DemandClass {
         self.classes.get(number)
     }

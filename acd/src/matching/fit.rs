@@ -90,7 +90,7 @@ impl DemandKey {
         let Contact { queue: slot, channel, step, site, spilled, .. } = *contact;
         let scope = Scope { own: site, spilled }.in_queue(queue);
         let requirements = contact.requirements.clone();
-        let cut_off = own.cut_off_sites();
+        let cut_off = own.unreachable_sites();
         let returning = own.is_local_only(level).then_some(site);
         Self { queue: slot, channel, step, requirements, scope, cut_off, returning }
     }
@@ -139,7 +139,7 @@ pub(crate) const SKILL_SUM_MAX: u16 = 160;
 
 /// The reason why an agent is ineligible. The first applicable variant is reported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Misfit {
+pub(crate) enum Ineligibility {
     /// The agent is at a returning site, and the contact is at another site.
     LocalOnly,
     /// The agent is at this site, whose phones are unreachable from the contact's site.
@@ -201,7 +201,7 @@ impl Demand {
     /// Returns how well a supply class fits, or `None` if it is ineligible.
     pub(crate) fn fit(&self, supply: &SupplyKey) -> Option<Fit> {
         let remote = self.remote(supply)?;
-        let own_sum = meets(&self.own_skills, supply).ok()?;
+        let own_sum = match_skills(&self.own_skills, supply).ok()?;
         let fits = |(step, ring): (usize, &Ring)| {
             let (grade, sum) = self.fits_ring(ring, supply).ok()?;
             let skill_deficit = match self.strategy {
@@ -214,26 +214,26 @@ impl Demand {
     }
 
     /// Returns why a supply class is ineligible at the latest step, or `None` if it fits.
-    pub(crate) fn misfit(&self, supply: &SupplyKey) -> Option<Misfit> {
+    pub(crate) fn misfit(&self, supply: &SupplyKey) -> Option<Ineligibility> {
         if self.fit(supply).is_some() {
             return None;
         }
         if self.is_foreign_to(supply) {
-            return Some(Misfit::LocalOnly);
+            return Some(Ineligibility::LocalOnly);
         }
         if self.cut_off.contains(&supply.site) {
-            return Some(Misfit::Unreachable(supply.site));
+            return Some(Ineligibility::Unreachable(supply.site));
         }
         if self.remote(supply).is_none() {
-            return Some(Misfit::Site);
+            return Some(Ineligibility::Site);
         }
-        let own = meets(&self.own_skills, supply);
+        let own = match_skills(&self.own_skills, supply);
         let ring = self.rings.last().map(|ring| self.fits_ring(ring, supply));
         match (ring, own) {
-            (Some(Err(misfit @ (Misfit::Site | Misfit::Queue))), _) => Some(misfit),
-            (_, Err(skill)) => Some(Misfit::Skill(skill)),
+            (Some(Err(misfit @ (Ineligibility::Site | Ineligibility::Queue))), _) => Some(misfit),
+            (_, Err(skill)) => Some(Ineligibility::Skill(skill)),
             (Some(Err(misfit)), _) => Some(misfit),
-            (Some(Ok(_)) | None, _) => Some(Misfit::Queue),
+            (Some(Ok(_)) | None, _) => Some(Ineligibility::Queue),
         }
     }
 
@@ -256,23 +256,26 @@ impl Demand {
     }
 
     /// Evaluates one step, returning the grade and the sum of levels in the required skills.
-    fn fits_ring(&self, ring: &Ring, supply: &SupplyKey) -> Result<(Grade, u16), Misfit> {
+    fn fits_ring(&self, ring: &Ring, supply: &SupplyKey) -> Result<(Grade, u16), Ineligibility> {
         if !ring.sites.is_empty() && !ring.sites.contains(&supply.site) {
-            return Err(Misfit::Site);
+            return Err(Ineligibility::Site);
         }
         let grade_of = |queue: Slot<Queue>| {
             let at = supply.queues.binary_search_by_key(&queue, |(q, _)| *q).ok()?;
             Some(supply.queues[at].1)
         };
         let extra = || ring.extra_queues.iter().filter_map(|queue| grade_of(*queue)).min();
-        let grade = grade_of(self.queue).or_else(extra).ok_or(Misfit::Queue)?;
-        let sum = meets(&ring.skills, supply).map_err(Misfit::Skill)?;
+        let grade = grade_of(self.queue).or_else(extra).ok_or(Ineligibility::Queue)?;
+        let sum = match_skills(&ring.skills, supply).map_err(Ineligibility::Skill)?;
         Ok((grade, sum))
     }
 }
 
 /// Returns the sum of skill levels if all requirements are met, or else the first unmet skill.
-fn meets(needed: &[(Slot<Skill>, SkillLevel)], supply: &SupplyKey) -> Result<u16, Slot<Skill>> {
+fn match_skills(
+    needed: &[(Slot<Skill>, SkillLevel)],
+    supply: &SupplyKey,
+) -> Result<u16, Slot<Skill>> {
     needed.iter().try_fold(0u16, |sum, (skill, least)| {
         let at = supply.skills.binary_search_by_key(skill, |(s, _)| *s).map_err(|_| *skill)?;
         let has = supply.skills[at].1;

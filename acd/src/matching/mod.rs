@@ -40,15 +40,15 @@ use crate::queue::Queue;
 use crate::site::Site;
 use crate::table::{Slot, Table};
 use crate::time::LogTime;
-use demand::Demands;
+use demand::DemandClasses;
 use fit::{Demand, DemandKey, Fit, SupplyKey};
-pub(crate) use select::{Choice, SiteMemory, named};
+pub(crate) use select::{Choice, SiteSelectionState, named};
 pub(crate) use supply::Standing;
-use supply::Supply;
+use supply::SupplyClasses;
 
 /// The part of the state that matching reads in addition to its classes.
 #[derive(Clone, Copy)]
-pub(crate) struct View<'a> {
+pub(crate) struct MatchView<'a> {
     pub(crate) contacts: &'a Table<Contact>,
     pub(crate) agents: &'a Table<Agent>,
     pub(crate) queues: &'a Table<Queue>,
@@ -57,11 +57,11 @@ pub(crate) struct View<'a> {
     pub(crate) now: LogTime,
 }
 
-/// Builds a `View` that borrows only the centre's tables, so that the matcher and other fields can
+/// Builds a `MatchView` that borrows only the centre's tables, so that the matcher and other fields can
 /// still be mutated.
 macro_rules! view {
     ($centre:ident) => {
-        View {
+        MatchView {
             contacts: &$centre.contacts,
             agents: &$centre.agents,
             queues: &$centre.queues,
@@ -80,12 +80,12 @@ fn hash_of(key: &DemandKey) -> u64 {
 
 /// Classes that became empty, oldest first and without duplicates.
 #[derive(Clone, Default)]
-struct Empties {
+struct EmptyClasses {
     queue: VecDeque<u32>,
     listed: Vec<bool>,
 }
 
-impl Empties {
+impl EmptyClasses {
     /// Records an empty class. If there are too many, returns the oldest as a candidate for
     /// retirement.
     fn note(&mut self, number: u32) -> Option<u32> {
@@ -113,13 +113,13 @@ impl Empties {
 /// The classes of available agents and waiting contacts.
 #[derive(Clone, Default)]
 pub(crate) struct Matcher {
-    supply: Supply,
+    supply: SupplyClasses,
     supply_numbers: BTreeMap<SupplyKey, u32>,
-    empty_supply: Empties,
-    demands: Demands,
+    empty_supply: EmptyClasses,
+    demands: DemandClasses,
     /// Class numbers by key hash. Most contacts arrive with an existing demand.
     demand_numbers: HashTable<u32>,
-    empty_demands: Empties,
+    empty_demands: EmptyClasses,
     /// Contacts that wait for a busy preferred agent instead of in a class.
     for_agent: BTreeMap<Slot<Agent>, BTreeMap<QueuePosition, Slot<Contact>>>,
     waits_for: BTreeMap<Slot<Contact>, Slot<Agent>>,
@@ -189,7 +189,7 @@ impl Matcher {
         let (lane, chooses_site) = (class.lane, class.demand.chooses_site);
         self.supply.need(supply, lane);
         if chooses_site {
-            self.supply.need_counts(supply);
+            self.supply.ensure_counts(supply);
         }
         self.supply.class_mut(supply).demands.insert(fit.grade, demand);
     }
@@ -203,7 +203,7 @@ impl Matcher {
         contact: Slot<Contact>,
         place: QueuePosition,
         key: DemandKey,
-        view: View<'_>,
+        view: MatchView<'_>,
     ) -> Requirements {
         let number = match self.demand_number(&key) {
             Some(number) => number,
@@ -214,7 +214,7 @@ impl Matcher {
     }
 
     /// Makes a contact wait for one agent only.
-    pub(crate) fn enter_for(
+    pub(crate) fn enqueue_for_agent(
         &mut self,
         contact: Slot<Contact>,
         place: QueuePosition,
@@ -274,7 +274,7 @@ impl Matcher {
         self.is_full() && !self.demand_number(key).is_some_and(waits)
     }
 
-    fn add_demand(&mut self, key: DemandKey, view: View<'_>) -> u32 {
+    fn add_demand(&mut self, key: DemandKey, view: MatchView<'_>) -> u32 {
         let config = view.queues.get(key.queue).config.clone();
         let demand = Demand::compile(&key, &config, view.queues, view.sites, view.skills);
         let hash = hash_of(&key);
@@ -308,7 +308,7 @@ impl Matcher {
 
     /// Drops the empty classes, which may be stale after a configuration change or refer to reused
     /// slots after a deletion.
-    pub(crate) fn forget_empty(&mut self) {
+    pub(crate) fn drop_empty_classes(&mut self) {
         while let Some(number) = self.empty_demands.pop() {
             self.retire_demand(number);
         }
@@ -320,7 +320,7 @@ impl Matcher {
     // -- Queries ----------------------------------------------------------------------------------
 
     /// Compiles a demand from scratch.
-    pub(crate) fn demand_of(key: &DemandKey, view: View<'_>) -> Demand {
+    pub(crate) fn compile_demand(key: &DemandKey, view: MatchView<'_>) -> Demand {
         let config = &view.queues.get(key.queue).config;
         Demand::compile(key, config, view.queues, view.sites, view.skills)
     }
@@ -349,7 +349,7 @@ impl Matcher {
     }
 
     /// Returns the number of lists that contain the contact at position `place`.
-    pub(crate) fn places_of(&self, contact: Slot<Contact>, place: QueuePosition) -> usize {
+    pub(crate) fn count_list_entries(&self, contact: Slot<Contact>, place: QueuePosition) -> usize {
         let stands =
             |line: &BTreeMap<QueuePosition, Slot<Contact>>| line.get(&place) == Some(&contact);
         let class = self.demands.class_of(contact);

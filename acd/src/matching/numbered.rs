@@ -4,18 +4,18 @@ use alloc::vec::Vec;
 
 /// A slab that fills vacant entries first. Its numbers are local to this replica.
 #[derive(Clone)]
-pub(super) struct Numbered<T> {
+pub(super) struct ClassSlab<T> {
     places: Vec<Option<T>>,
     vacant: Vec<u32>,
 }
 
-impl<T> Default for Numbered<T> {
+impl<T> Default for ClassSlab<T> {
     fn default() -> Self {
         Self { places: Vec::new(), vacant: Vec::new() }
     }
 }
 
-impl<T> Numbered<T> {
+impl<T> ClassSlab<T> {
     /// Returns the item with this number.
     ///
     /// # Panics
@@ -33,7 +33,7 @@ impl<T> Numbered<T> {
     ///
     /// # Panics
     ///
-    /// Panics like [`Numbered::get`].
+    /// Panics like [`ClassSlab::get`].
     pub(super) fn get_mut(&mut self, number: u32) -> &mut T {
         match &mut self.places[number as usize] {
             Some(item) => item,
@@ -55,7 +55,7 @@ impl<T> Numbered<T> {
     ///
     /// # Panics
     ///
-    /// Panics like [`Numbered::get`].
+    /// Panics like [`ClassSlab::get`].
     pub(super) fn remove(&mut self, number: u32) -> T {
         let Some(item) = self.places[number as usize].take() else {
             unreachable!("a class that is gone is referred to");

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use super::demand::DemandClass;
 use super::fit::{Demand, DemandKey, Fit, SKILL_SUM_MAX};
 use super::supply::{LaneKey, load, value};
-use super::{Matcher, View};
+use super::{MatchView, Matcher};
 use crate::agent::Agent;
 use crate::channel::Media;
 use crate::config::{Grade, SitePolicy, Strategy};
@@ -22,19 +22,19 @@ pub(crate) struct Choice {
     pub(crate) agent: Slot<Agent>,
     pub(crate) reason: OfferReason,
     /// The site selection state to store in the queue.
-    pub(crate) site_memory: Option<SiteMemory>,
+    pub(crate) site_memory: Option<SiteSelectionState>,
 }
 
 /// The state that a queue keeps between site selections.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum SiteMemory {
+pub(crate) enum SiteSelectionState {
     Credits(Vec<SiteCredit>),
     Current(SiteId),
 }
 
 impl Matcher {
     /// Returns the best available agent for a waiting contact.
-    pub(crate) fn best_agent(&self, contact: Slot<Contact>, view: View<'_>) -> Option<Choice> {
+    pub(crate) fn best_agent(&self, contact: Slot<Contact>, view: MatchView<'_>) -> Option<Choice> {
         if let Some(agent) = self.waits_for(contact) {
             return self.preferred_choice(agent, contact, view);
         }
@@ -46,7 +46,7 @@ impl Matcher {
         &self,
         key: &DemandKey,
         contact: Slot<Contact>,
-        view: View<'_>,
+        view: MatchView<'_>,
     ) -> Option<Slot<Agent>> {
         let number = self.demand_number(key)?;
         Some(self.best_in_class(self.demands.class(number), contact, view)?.agent)
@@ -56,7 +56,7 @@ impl Matcher {
         &self,
         class: &DemandClass,
         contact: Slot<Contact>,
-        view: View<'_>,
+        view: MatchView<'_>,
     ) -> Option<Choice> {
         if class.demand.chooses_site {
             return self.choose_site_and_agent(class, contact, view);
@@ -68,16 +68,20 @@ impl Matcher {
 
     /// Returns the best contact for an available agent. The agent is not necessarily the best for
     /// that contact.
-    pub(crate) fn best_contact(&self, agent: Slot<Agent>, view: View<'_>) -> Option<Slot<Contact>> {
-        self.best_contact_of(agent, self.supply.standing(agent).media, view)
+    pub(crate) fn best_contact(
+        &self,
+        agent: Slot<Agent>,
+        view: MatchView<'_>,
+    ) -> Option<Slot<Contact>> {
+        self.best_contact_in_media(agent, self.supply.standing(agent).media, view)
     }
 
     /// Returns the best contact in `media` for an agent.
-    pub(crate) fn best_contact_of(
+    pub(crate) fn best_contact_in_media(
         &self,
         agent: Slot<Agent>,
         media: Media,
-        view: View<'_>,
+        view: MatchView<'_>,
     ) -> Option<Slot<Contact>> {
         let nobody_waits = self.demands.occupied == 0 && self.for_agent.is_empty();
         if media.is_empty() || nobody_waits {
@@ -129,7 +133,7 @@ impl Matcher {
         &self,
         agent: Slot<Agent>,
         contact: Slot<Contact>,
-        view: View<'_>,
+        view: MatchView<'_>,
     ) -> Option<Choice> {
         let medium = view.contacts.get(contact).channel.medium();
         let free = self.supply.standing(agent).media.contains(medium);
@@ -137,7 +141,7 @@ impl Matcher {
         free.then_some(Choice { agent, reason, site_memory: None })
     }
 
-    fn excludes(&self, contact: Slot<Contact>, agent: Slot<Agent>, view: View<'_>) -> bool {
+    fn excludes(&self, contact: Slot<Contact>, agent: Slot<Agent>, view: MatchView<'_>) -> bool {
         let contact = view.contacts.get(contact);
         !contact.past_offers.is_empty() && contact.excludes(view.agents.get(agent).id(), view.now)
     }
@@ -148,10 +152,10 @@ impl Matcher {
         &self,
         class: &DemandClass,
         contact: Slot<Contact>,
-        view: View<'_>,
+        view: MatchView<'_>,
         site: Option<Slot<Site>>,
     ) -> Option<(Fit, Slot<Agent>, LaneKey)> {
-        let picky = view.contacts.get(contact).excludes_anybody(view.now);
+        let picky = view.contacts.get(contact).has_excluded_agents(view.now);
         if !picky && site.is_none() {
             let (fit, number, key) = self.supply.best(&class.tiers, class.lane)?;
             return Some((fit, self.supply.class(number).first(class.lane)?, key));
@@ -177,11 +181,11 @@ impl Matcher {
         &self,
         class: &DemandClass,
         contact: Slot<Contact>,
-        view: View<'_>,
+        view: MatchView<'_>,
     ) -> Option<Choice> {
         let (first, ..) = self.best_in_tiers(class, contact, view, None)?;
         let rank = (first.step, first.grade);
-        let picky = view.contacts.get(contact).excludes_anybody(view.now);
+        let picky = view.contacts.get(contact).has_excluded_agents(view.now);
         let medium = class.medium();
         let policy = &view.queues.get(class.key.queue).config.site_policy;
         let most_room = matches!(policy, SitePolicy::FreeCapacity { .. });
@@ -233,7 +237,7 @@ impl Matcher {
 fn choose_site(
     queue: &Queue,
     candidates: &[(&SiteId, u32, Slot<Site>)],
-) -> Option<(usize, Option<SiteMemory>, SiteChoice)> {
+) -> Option<(usize, Option<SiteSelectionState>, SiteChoice)> {
     match &queue.config.site_policy {
         SitePolicy::Any | SitePolicy::LocalFirst { .. } => {
             Some((0, None, SiteChoice::Any)).filter(|_| !candidates.is_empty())
@@ -272,7 +276,7 @@ fn choose_site(
             if let Ok(position) = credits.binary_search_by_key(&candidates[at].0, |c| &c.site) {
                 credits[position].credit -= total;
             }
-            Some((at, Some(SiteMemory::Credits(credits)), SiteChoice::Share))
+            Some((at, Some(SiteSelectionState::Credits(credits)), SiteChoice::Share))
         }
         SitePolicy::FreeCapacity { hysteresis } => {
             let most = candidates.iter().map(|(_, free, _)| *free).max()?;
@@ -283,7 +287,7 @@ fn choose_site(
                 .position(|(site, ..)| current == Some(*site))
                 .filter(|at| most < candidates[*at].1.saturating_add((*hysteresis).max(1)));
             let at = kept.unwrap_or(first_best);
-            let memory = SiteMemory::Current(candidates[at].0.clone());
+            let memory = SiteSelectionState::Current(candidates[at].0.clone());
             Some((at, Some(memory), SiteChoice::FreeCapacity))
         }
     }
@@ -309,7 +313,11 @@ fn reason(demand: &Demand, fit: Fit, site: SiteChoice, key: LaneKey) -> OfferRea
 }
 
 /// Builds the routing criteria for an explicitly named agent.
-pub(crate) fn named(agent: Slot<Agent>, contact: Slot<Contact>, view: View<'_>) -> OfferReason {
+pub(crate) fn named(
+    agent: Slot<Agent>,
+    contact: Slot<Contact>,
+    view: MatchView<'_>,
+) -> OfferReason {
     let (agent, contact) = (view.agents.get(agent), view.contacts.get(contact));
     OfferReason {
         preferred: true,

@@ -7,7 +7,7 @@
 use alloc::{boxed::Box, collections::BTreeMap, vec::Vec};
 
 use super::fit::{Fit, SupplyKey};
-use super::numbered::Numbered;
+use super::numbered::ClassSlab;
 use crate::agent::Agent;
 use crate::bits::{DenseBits, Members, Tiers};
 use crate::channel::{Media, Medium};
@@ -162,7 +162,7 @@ impl SupplyClass {
 
 /// An agent's membership of a class.
 #[derive(Clone, Copy)]
-struct Membership {
+struct ClassMembership {
     class: u32,
     /// Index in the class's `members`.
     position: u32,
@@ -171,21 +171,21 @@ struct Membership {
 
 /// The heads of one lane, by class.
 #[derive(Clone, Default)]
-struct Heads {
+struct LaneHeads {
     keys: Vec<LaneKey>,
     filled: DenseBits,
 }
 
 /// All supply classes.
 #[derive(Clone, Default)]
-pub(super) struct Supply {
-    classes: Numbered<SupplyClass>,
+pub(super) struct SupplyClasses {
+    classes: ClassSlab<SupplyClass>,
     /// The membership of each agent, by slot.
-    at: Vec<Option<Membership>>,
-    heads: [Heads; LANES],
+    at: Vec<Option<ClassMembership>>,
+    heads: [LaneHeads; LANES],
 }
 
-impl Supply {
+impl SupplyClasses {
     pub(super) fn class(&self, number: u32) -> &SupplyClass {
         self.classes.get(number)
     }
@@ -237,7 +237,7 @@ impl Supply {
         members.push(agent);
         let position = members.len() as u32 - 1;
         self.at[agent.index()] =
-            Some(Membership { class, position, standing: Standing::default() });
+            Some(ClassMembership { class, position, standing: Standing::default() });
     }
 
     /// Removes an agent and returns the class that it left.
@@ -280,13 +280,13 @@ impl Supply {
             let was = before.media.contains(medium).then(|| before.key(lane));
             let is = standing.media.contains(medium).then(|| standing.key(lane));
             if was != is {
-                self.shift(number, lane, agent, was, is);
+                self.move_in_lane(number, lane, agent, was, is);
             }
         }
     }
 
     /// Moves an agent within one lane of a class.
-    fn shift(
+    fn move_in_lane(
         &mut self,
         number: u32,
         lane: Lane,
@@ -317,13 +317,13 @@ impl Supply {
         for agent in class.members.clone() {
             let standing = self.standing(agent);
             if standing.media.contains(lane.medium()) {
-                self.shift(number, lane, agent, None, Some(standing.key(lane)));
+                self.move_in_lane(number, lane, agent, None, Some(standing.key(lane)));
             }
         }
     }
 
     /// Ensures that a class counts its available agents, as demands with a site policy require.
-    pub(super) fn need_counts(&mut self, number: u32) {
+    pub(super) fn ensure_counts(&mut self, number: u32) {
         if core::mem::replace(&mut self.class_mut(number).is_counted, true) {
             return;
         }
@@ -339,7 +339,7 @@ impl Supply {
     /// `lane`.
     pub(super) fn best(&self, tiers: &Tiers<Fit>, lane: Lane) -> Option<(Fit, u32, LaneKey)> {
         let heads = &self.heads[lane.index()];
-        let (fit, classes) = tiers.first_in(&heads.filled)?;
+        let (fit, classes) = tiers.first_intersecting(&heads.filled)?;
         let (number, key) = classes.least(&heads.filled, &heads.keys)?;
         Some((fit, number, key))
     }

@@ -6,7 +6,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::is_mark;
+use super::is_invisible;
 use super::unicode_14::{CASE_FOLDS, COMBINING_CLASSES, COMPOSING, COMPOSITES, EXCLUDED};
 
 /// Whether letter case distinguishes two names.
@@ -20,7 +20,7 @@ pub(super) enum Case {
 /// Returns `text` in NFC, without invisible characters, and with one kind of apostrophe and space.
 pub(super) fn normalise(text: &str, case: Case) -> String {
     let mut points = Vec::with_capacity(text.len());
-    for c in text.chars().filter(|c| !is_mark(*c) && *c != '\u{ad}') {
+    for c in text.chars().filter(|c| !is_invisible(*c) && *c != '\u{ad}') {
         let c = match c {
             '\u{b4}' | '\u{2b9}' | '\u{2bc}' | '\u{2018}' | '\u{2019}' | '\u{2032}' => '\'',
             '\u{a0}' | '\u{2007}' | '\u{202f}' => ' ',

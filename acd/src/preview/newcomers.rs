@@ -14,7 +14,7 @@ use crate::event::Event;
 use crate::ids::QueueId;
 
 /// The admission outcome for each queue and channel.
-pub(super) type Doors = BTreeMap<QueueId, Vec<(Channel, Overflow)>>;
+pub(super) type AdmissionOutcomes = BTreeMap<QueueId, Vec<(Channel, Overflow)>>;
 
 /// The predicted handling of new arrivals in a queue.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -36,7 +36,7 @@ impl Preview {
     pub fn newcomers(&self) -> Vec<Newcomers> {
         let stays_shut = |queue: &QueueId| {
             let slot = self.centre.queues.find(queue.as_str());
-            slot.is_some_and(|slot| self.centre.obstacle(slot).is_some())
+            slot.is_some_and(|slot| self.centre.rejection_cause(slot).is_some())
         };
         let shut = self.events.iter().filter_map(|event| match event {
             Event::QueueClosed { queue, .. } => Some(queue),
@@ -45,7 +45,7 @@ impl Preview {
         });
         let shut: BTreeSet<_> = shut.collect();
         let mut all = Vec::new();
-        for (queue, door) in self.centre.doors() {
+        for (queue, door) in self.centre.admission_outcomes() {
             let mut before = self.doors_before.get(&queue).into_iter().flatten();
             let differs = before.any(|was| door.iter().any(|is| was.0 == is.0 && was.1 != is.1));
             if differs || shut.contains(&queue) {
@@ -57,17 +57,17 @@ impl Preview {
 }
 
 impl Centre {
-    pub(super) fn doors(&self) -> Doors {
+    pub(super) fn admission_outcomes(&self) -> AdmissionOutcomes {
         let door = |slot| {
             let queue = self.queues.get(slot);
             let fate = |channel| match self.admit(slot, channel) {
-                Admission::Here if channel == Channel::Callback => Overflow::Callback,
-                Admission::Here => Overflow::Queue(queue.id().clone()),
+                Admission::Admitted if channel == Channel::Callback => Overflow::Callback,
+                Admission::Admitted => Overflow::Queue(queue.id().clone()),
                 Admission::Elsewhere(other, _) => {
                     Overflow::Queue(self.queues.get(other).id().clone())
                 }
                 Admission::AsCallback(_) => Overflow::Callback,
-                Admission::Nowhere(_) => Overflow::Reject,
+                Admission::NotAdmitted(_) => Overflow::Reject,
             };
             // Callbacks usually result from calls and are not an entry channel of their own.
             let all = queue.config.channels;

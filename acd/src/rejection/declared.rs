@@ -50,7 +50,7 @@ macro_rules! refusals {
             /// Returns every code that has a message template, with that template.
             pub fn sentences() -> impl Iterator<Item = (&'static str, &'static str)> {
                 const ALL: &[(&str, &str)] = &[$(($code, $sentence)),+];
-                ALL.iter().copied().filter(|(_, sentence)| *sentence != OWN_WORDS)
+                ALL.iter().copied().filter(|(_, sentence)| *sentence != FREE_FORM_TEMPLATE)
             }
 
             /// Returns the stable, machine-readable code, as listed in the error reference.
@@ -83,14 +83,14 @@ macro_rules! refusals {
 pub(super) use refusals;
 
 /// The template of rejections with a free-form message, which have no template values.
-pub(super) const OWN_WORDS: &str = "{why}";
+pub(super) const FREE_FORM_TEMPLATE: &str = "{why}";
 
 /// Returns the values in `all` that the template `sentence` refers to.
 pub(super) fn named(
     sentence: &'static str,
     all: &[(&'static str, &dyn fmt::Display)],
 ) -> Vec<(&'static str, String)> {
-    if sentence == OWN_WORDS {
+    if sentence == FREE_FORM_TEMPLATE {
         return Vec::new();
     }
     let names = sentence.split('{').skip(1).filter_map(|part| part.split([':', '}']).next());

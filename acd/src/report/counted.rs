@@ -101,7 +101,7 @@ impl<K: Hashed + Clone, V: Clone + Default> Counted<K, V> {
     }
 
     /// Returns whether the key at `position` satisfies `is_it`.
-    pub(crate) fn has_at(&self, position: u32, is_it: impl Fn(&K) -> bool) -> bool {
+    pub(crate) fn key_matches_at(&self, position: u32, is_it: impl Fn(&K) -> bool) -> bool {
         self.rows.get(u64::from(position)).is_some_and(|(key, _)| is_it(key))
     }
 

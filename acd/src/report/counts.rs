@@ -1,6 +1,6 @@
 //! Attributes the events in a contact record to a time, queue, site and agent.
 
-use super::course::Course;
+use super::course::HistoryReplay;
 use crate::config::ServiceTarget;
 use crate::ids::{AgentId, QueueId, SiteId};
 use crate::metrics::{OutgoingCounters, QueueCounters};
@@ -25,7 +25,7 @@ pub(crate) struct With<'a> {
 }
 
 /// An accumulator of statistics for closed contacts.
-pub(crate) trait Counts: Sized {
+pub(crate) trait StatsAccumulator: Sized {
     /// Returns a queue's service level target, used when a record does not carry one.
     fn target(&self, queue: &QueueId) -> ServiceTarget;
 
@@ -73,11 +73,11 @@ pub(crate) trait Counts: Sized {
         }
         let last = record.agent.as_ref().zip(record.agent_site.as_ref());
         let last = last.map(|(agent, site)| With { agent, site });
-        let mut course = Course::of(record, last);
+        let mut course = HistoryReplay::of(record, last);
         for moment in &record.way {
             course.note(moment, self);
         }
-        let Course { is_whole, is_customers, queue, entered, with, talk, .. } = course;
+        let HistoryReplay { is_whole, is_customers, queue, entered, with, talk, .. } = course;
         // An agent still wrapping up after a transfer is counted when the wrap-up ends.
         if !is_customers && record.transfers == 0 {
             if let Some(with) = last {
@@ -105,7 +105,7 @@ pub(crate) trait Counts: Sized {
     /// Counts a history chunk. Consultations are skipped.
     fn count_passage(&mut self, passage: &Passage) {
         if !passage.is_question {
-            let mut course = Course::before(passage);
+            let mut course = HistoryReplay::before(passage);
             passage.moments.iter().for_each(|moment| course.note(moment, self));
         }
     }
@@ -129,9 +129,9 @@ pub(crate) trait Counts: Sized {
         let target = self.target_of(record, &record.queue);
         let knows_closed = self.knows_closed();
         let add = |c: &mut QueueCounters| {
-            c.end_unanswered(record.outcome, waited, target);
+            c.count_unanswered_close(record.outcome, waited, target);
             if knows_closed {
-                c.end_closed(record.outcome);
+                c.count_if_queue_closed(record.outcome);
             }
         };
         self.count(
@@ -149,7 +149,7 @@ pub(crate) trait Counts: Sized {
 impl Passage {
     /// Returns the state carried over to the next chunk.
     pub(crate) fn leaves(&self) -> CarryOver {
-        let mut course = Course::before(self);
+        let mut course = HistoryReplay::before(self);
         self.moments.iter().for_each(|moment| course.note(moment, &mut Nobody));
         course.carries_over()
     }
@@ -158,7 +158,7 @@ impl Passage {
 /// An accumulator that discards everything, for replaying a history without counting it.
 struct Nobody;
 
-impl Counts for Nobody {
+impl StatsAccumulator for Nobody {
     fn target(&self, _: &QueueId) -> ServiceTarget {
         ServiceTarget::NONE
     }

@@ -3,7 +3,7 @@
 
 use alloc::vec::Vec;
 
-use super::counts::{Attribution, Counts, With};
+use super::counts::{Attribution, StatsAccumulator, With};
 use crate::channel::Channel;
 use crate::config::ServiceTarget;
 use crate::event::{OfferEnd, OverflowCause};
@@ -24,13 +24,13 @@ struct Came<'a> {
 
 /// The source of a contact's service level targets.
 #[derive(Clone, Copy)]
-enum Targets<'a> {
+enum TargetSource<'a> {
     Record(&'a ContactRecord),
     Passage(&'a Passage),
 }
 
 /// A wrap-up in progress after a transfer.
-struct WrapsUp<'a> {
+struct PendingWrapUp<'a> {
     with: With<'a>,
     queue: &'a QueueId,
     since: LogTime,
@@ -40,14 +40,14 @@ struct WrapsUp<'a> {
 
 /// The timing of one conversation.
 #[derive(Clone, Copy)]
-pub(super) struct Talk {
+pub(super) struct ConversationTiming {
     since: LogTime,
     held_since: Option<LogTime>,
     hold: Millis,
     pub over: Option<LogTime>,
 }
 
-impl Talk {
+impl ConversationTiming {
     /// Returns talk and hold time up to the end of the conversation, or up to `now` if it has not
     /// ended.
     pub fn spent(&self, now: LogTime) -> (Millis, Millis) {
@@ -74,9 +74,9 @@ impl Talk {
 }
 
 /// The replay state of a contact's history.
-pub(super) struct Course<'a> {
+pub(super) struct HistoryReplay<'a> {
     came: Came<'a>,
-    targets: Targets<'a>,
+    targets: TargetSource<'a>,
     /// The contact's last agent.
     last: Option<With<'a>>,
     /// Whether the history contains every conversation.
@@ -89,15 +89,15 @@ pub(super) struct Course<'a> {
     pub queue: &'a QueueId,
     pub entered: LogTime,
     pub with: Option<With<'a>>,
-    pub talk: Option<Talk>,
+    pub talk: Option<ConversationTiming>,
     /// The agent who last transferred the contact, until that agent's wrap-up (if any) begins.
-    passed_on: Option<WrapsUp<'a>>,
-    wrap_ups: Vec<WrapsUp<'a>>,
+    passed_on: Option<PendingWrapUp<'a>>,
+    wrap_ups: Vec<PendingWrapUp<'a>>,
 }
 
-impl<'a> Course<'a> {
+impl<'a> HistoryReplay<'a> {
     /// Creates the state of a contact that has just arrived in its first queue.
-    fn new(came: Came<'a>, targets: Targets<'a>, queue: &'a QueueId) -> Self {
+    fn new(came: Came<'a>, targets: TargetSource<'a>, queue: &'a QueueId) -> Self {
         let is_call = came.channel == Channel::Outgoing;
         Self {
             came,
@@ -123,11 +123,11 @@ impl<'a> Course<'a> {
             None => (record.channel, &record.site),
         };
         let came = Came { at: record.arrived, channel, site };
-        let is_whole = tells_conversations(record);
-        let targets = Targets::Record(record);
+        let is_whole = has_all_conversations(record);
+        let targets = TargetSource::Record(record);
         let mut course = Self { last, is_whole, ..Self::new(came, targets, &record.queue) };
         if let Some(passages) = &record.passages {
-            course.go_on_from(&passages.carried);
+            course.resume_from(&passages.carried);
         }
         course
     }
@@ -136,15 +136,15 @@ impl<'a> Course<'a> {
     pub fn before(passage: &'a Passage) -> Self {
         let (channel, site) = (passage.origin.channel, &passage.origin.site);
         let came = Came { at: passage.arrived, channel, site };
-        let mut course = Self::new(came, Targets::Passage(passage), &passage.carried.queue);
+        let mut course = Self::new(came, TargetSource::Passage(passage), &passage.carried.queue);
         if passage.earlier > 0 {
-            course.go_on_from(&passage.carried);
+            course.resume_from(&passage.carried);
         }
         course
     }
 
     /// Resumes from the state carried over from an earlier chunk.
-    fn go_on_from(&mut self, carried: &'a CarryOver) {
+    fn resume_from(&mut self, carried: &'a CarryOver) {
         let CarryOver { queue, entered, is_call, with, wrap_ups } = carried;
         let arrived = self.came.at;
         let at = |after: &Millis| arrived.plus(*after);
@@ -152,7 +152,7 @@ impl<'a> Course<'a> {
         (self.is_call, self.is_customers) = (*is_call, !is_call);
         if let Some(WithAgent { agent, site, answered, held, hold, over }) = with {
             self.with = Some(With { agent, site });
-            self.talk = answered.as_ref().map(|answered| Talk {
+            self.talk = answered.as_ref().map(|answered| ConversationTiming {
                 since: at(answered),
                 held_since: held.as_ref().map(at),
                 hold: *hold,
@@ -162,7 +162,7 @@ impl<'a> Course<'a> {
         let wrap_ups = wrap_ups.iter().map(|wrap_up| {
             let OpenWrapUp { agent, site, queue, since, has_called } = wrap_up;
             let (with, since) = (With { agent, site }, at(since));
-            WrapsUp { with, queue, since, has_called: *has_called }
+            PendingWrapUp { with, queue, since, has_called: *has_called }
         });
         self.wrap_ups = wrap_ups.collect();
     }
@@ -195,7 +195,7 @@ impl<'a> Course<'a> {
     }
 
     /// Advances by one event and counts it.
-    pub fn note(&mut self, moment: &'a Moment, counts: &mut impl Counts) {
+    pub fn note(&mut self, moment: &'a Moment, counts: &mut impl StatsAccumulator) {
         let now = self.came.at.plus(moment.after);
         match &moment.what {
             Happened::Enqueued(to) => {
@@ -217,7 +217,7 @@ impl<'a> Course<'a> {
                 self.enter(to, now);
             }
             Happened::Transferred(to) => {
-                self.pass_on(now, counts);
+                self.count_agent_transfer(now, counts);
                 (self.is_customers, self.is_call) = (true, false);
                 (self.with, self.talk) = (None, None);
                 self.enter(to, now);
@@ -249,7 +249,7 @@ impl<'a> Course<'a> {
             }
             Happened::WrappedUp(agent) => {
                 if let Some(at) = self.wrap_ups.iter().position(|done| done.with.agent == agent) {
-                    let WrapsUp { with, queue, since, has_called } = self.wrap_ups.remove(at);
+                    let PendingWrapUp { with, queue, since, has_called } = self.wrap_ups.remove(at);
                     let spent = now.since(since);
                     match has_called {
                         true => counts.count_outgoing_with(now, queue, with, |c| c.wrap_up(spent)),
@@ -257,7 +257,7 @@ impl<'a> Course<'a> {
                     }
                 }
             }
-            Happened::Plain(plain) => self.note_plain(*plain, now, counts),
+            Happened::Plain(plain) => self.on_plain_event(*plain, now, counts),
             Happened::LeftOut(_) => (self.with, self.entered, self.is_call) = (None, now, false),
             Happened::Shortened { hold, .. } => {
                 if let Some(talk) = &mut self.talk {
@@ -268,11 +268,11 @@ impl<'a> Course<'a> {
         }
     }
 
-    fn note_plain(&mut self, plain: Plain, now: LogTime, counts: &mut impl Counts) {
+    fn on_plain_event(&mut self, plain: Plain, now: LogTime, counts: &mut impl StatsAccumulator) {
         match plain {
             Plain::Connected => {
                 let (since, held_since, hold, over) = (now, None, Millis::ZERO, None);
-                self.talk = Some(Talk { since, held_since, hold, over });
+                self.talk = Some(ConversationTiming { since, held_since, hold, over });
                 let Some(with) = self.with else { return };
                 if self.is_customers && self.is_whole {
                     let waited = now.since(self.entered);
@@ -301,7 +301,7 @@ impl<'a> Course<'a> {
     }
 
     /// Counts a transfer by the current agent.
-    fn pass_on(&mut self, now: LogTime, counts: &mut impl Counts) {
+    fn count_agent_transfer(&mut self, now: LogTime, counts: &mut impl StatsAccumulator) {
         let Some((with, talk)) = self.with.zip(self.talk).filter(|_| self.is_whole) else { return };
         let (queue, has_called) = (self.queue, self.is_call);
         let (spoken, hold) = talk.spent(now);
@@ -316,7 +316,7 @@ impl<'a> Course<'a> {
                 c.transfer();
             });
         }
-        self.passed_on = Some(WrapsUp { with, queue, since: now, has_called });
+        self.passed_on = Some(PendingWrapUp { with, queue, since: now, has_called });
     }
 
     fn enter(&mut self, queue: &'a QueueId, now: LogTime) {
@@ -324,10 +324,10 @@ impl<'a> Course<'a> {
     }
 
     /// Returns the service level target that applies in the current queue.
-    fn target(&self, counts: &impl Counts) -> ServiceTarget {
+    fn target(&self, counts: &impl StatsAccumulator) -> ServiceTarget {
         let known = match self.targets {
-            Targets::Record(record) => record.target(self.queue),
-            Targets::Passage(passage) => passage.target(self.queue),
+            TargetSource::Record(record) => record.target(self.queue),
+            TargetSource::Passage(passage) => passage.target(self.queue),
         };
         known.unwrap_or_else(|| counts.target(self.queue))
     }
@@ -335,7 +335,7 @@ impl<'a> Course<'a> {
 
 /// Returns whether a contact's history contains every conversation. Histories are recorded from
 /// feature level 3.
-fn tells_conversations(record: &ContactRecord) -> bool {
+fn has_all_conversations(record: &ContactRecord) -> bool {
     let is_left_out = |moment: &Moment| matches!(moment.what, Happened::LeftOut(_));
     // If the answer itself was elided, no hold time remains for it.
     let is_answer = |moment: &Moment| match moment.what {

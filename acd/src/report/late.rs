@@ -4,7 +4,7 @@
 //! query for a period therefore reads all records from its start until [`LATE_AFTER`] past its end,
 //! and only the late ones after that.
 
-use super::counts::{Attribution, Counts};
+use super::counts::{Attribution, StatsAccumulator};
 use crate::config::ServiceTarget;
 use crate::ids::QueueId;
 use crate::metrics::{OutgoingCounters, QueueCounters};
@@ -23,7 +23,7 @@ pub(super) fn is_late(happened: LogTime, written: LogTime) -> bool {
 /// Finds the earliest time to which any event of a contact is attributed.
 struct First(LogTime);
 
-impl Counts for First {
+impl StatsAccumulator for First {
     fn target(&self, _: &QueueId) -> ServiceTarget {
         ServiceTarget::NONE
     }

@@ -24,7 +24,7 @@ use core::ops::Range;
 
 pub use self::counted::{Counted, Hashed};
 pub(crate) use self::counts::Attribution;
-use self::counts::Counts;
+use self::counts::StatsAccumulator;
 pub use self::late::LATE_AFTER;
 pub use self::number::{Counter, Number};
 pub use self::repeats::{RepeatCounters, Repeats, Visit};
@@ -124,7 +124,7 @@ impl Sums {
     }
 }
 
-impl Counts for Sums {
+impl StatsAccumulator for Sums {
     fn target(&self, _: &QueueId) -> ServiceTarget {
         ServiceTarget::NONE
     }
@@ -340,7 +340,7 @@ impl Report {
     }
 }
 
-impl Counts for Report {
+impl StatsAccumulator for Report {
     fn target(&self, queue: &QueueId) -> ServiceTarget {
         self.scale.target(queue)
     }

@@ -6,7 +6,7 @@ use alloc::collections::BTreeMap;
 use core::ops::Range;
 
 use super::Sums;
-use super::counts::{Attribution, Counts};
+use super::counts::{Attribution, StatsAccumulator};
 use crate::config::ServiceTarget;
 use crate::ids::{AgentId, QueueId, SiteId};
 use crate::metrics::{OutgoingCounters, QueueCounters};
@@ -37,26 +37,26 @@ pub struct Number {
 impl Number {
     /// Returns whether a contact's own record contributes to this figure.
     pub fn counts(&self, record: &ContactRecord) -> bool {
-        let mut counting = Counting { number: self, is_counted: false };
+        let mut counting = DrillDownCounter { number: self, is_counted: false };
         counting.count_contact(record);
         counting.is_counted
     }
 
     /// Returns whether a history chunk contributes to this figure.
     pub fn counts_passage(&self, passage: &Passage) -> bool {
-        let mut counting = Counting { number: self, is_counted: false };
+        let mut counting = DrillDownCounter { number: self, is_counted: false };
         counting.count_passage(passage);
         counting.is_counted
     }
 }
 
-struct Counting<'a> {
+struct DrillDownCounter<'a> {
     number: &'a Number,
     is_counted: bool,
 }
 
-impl Counting<'_> {
-    fn see(&mut self, attribution: Attribution<'_>, sums: &Sums) {
+impl DrillDownCounter<'_> {
+    fn mark_if_matching(&mut self, attribution: Attribution<'_>, sums: &Sums) {
         let Number { counter, queue, agent, site, time, targets: _ } = self.number;
         let is_its = time.contains(&attribution.at)
             && queue.as_ref().is_none_or(|queue| queue == attribution.queue)
@@ -66,7 +66,7 @@ impl Counting<'_> {
     }
 }
 
-impl Counts for Counting<'_> {
+impl StatsAccumulator for DrillDownCounter<'_> {
     fn target(&self, queue: &QueueId) -> ServiceTarget {
         self.number.targets.get(queue).copied().unwrap_or(ServiceTarget::NONE)
     }
@@ -74,7 +74,7 @@ impl Counts for Counting<'_> {
     fn count(&mut self, attribution: Attribution<'_>, add: impl Fn(&mut QueueCounters)) {
         let mut sums = Sums::default();
         add(&mut sums.contacts);
-        self.see(attribution, &sums);
+        self.mark_if_matching(attribution, &sums);
     }
 
     fn count_outgoing(
@@ -84,6 +84,6 @@ impl Counts for Counting<'_> {
     ) {
         let mut sums = Sums::default();
         add(&mut sums.outgoing);
-        self.see(attribution, &sums);
+        self.mark_if_matching(attribution, &sums);
     }
 }

@@ -24,7 +24,7 @@ use crate::record::ContactRecord;
 use crate::time::{LogTime, Millis};
 
 /// Number of tracked customers at which expired entries are first pruned.
-const FORGET_AT: usize = 10_000;
+const PRUNE_THRESHOLD: usize = 10_000;
 
 /// Repeat-contact and first-contact resolution counters for a queue.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -132,7 +132,7 @@ fn is_repeat(at: LogTime, answered: LogTime, within: Millis) -> bool {
 }
 
 /// A customer who was answered in a queue.
-struct Answered {
+struct AnsweredCustomer {
     /// Closing time of the last answered contact.
     last: LogTime,
     /// Closing time of the first contact, while it still counts as resolved.
@@ -144,7 +144,7 @@ pub struct Repeats {
     within: Millis,
     now: LogTime,
     channel: Option<Channel>,
-    answered: BTreeMap<u64, Answered>,
+    answered: BTreeMap<u64, AnsweredCustomer>,
     forget_at: usize,
     has_too_many: bool,
     /// Counters by quarter hour.
@@ -160,7 +160,7 @@ impl Repeats {
             now,
             channel: report.scale.channel,
             answered: BTreeMap::new(),
-            forget_at: FORGET_AT,
+            forget_at: PRUNE_THRESHOLD,
             has_too_many: false,
             counted: BTreeMap::new(),
         }
@@ -183,7 +183,7 @@ impl Repeats {
             self.count(at).unknown += u32::from(is_answered);
             return;
         };
-        self.forget(at);
+        self.prune_expired_customers(at);
         if self.answered.len() >= limits::REPEAT_CUSTOMERS_MAX {
             self.has_too_many = true;
             return;
@@ -209,7 +209,7 @@ impl Repeats {
                     row.undecided += 1;
                 }
                 let resolved = is_over.then_some(at);
-                self.answered.insert(customer, Answered { last: at, resolved });
+                self.answered.insert(customer, AnsweredCustomer { last: at, resolved });
             }
             _ => {}
         }
@@ -233,11 +233,11 @@ impl Repeats {
     }
 
     /// Prunes customers whose window has elapsed, once the map has doubled since the last pruning.
-    fn forget(&mut self, now: LogTime) {
+    fn prune_expired_customers(&mut self, now: LogTime) {
         if self.answered.len() >= self.forget_at.min(limits::REPEAT_CUSTOMERS_MAX) {
             let within = self.within;
             self.answered.retain(|_, answered| now.since(answered.last) <= within);
-            self.forget_at = (2 * self.answered.len()).max(FORGET_AT);
+            self.forget_at = (2 * self.answered.len()).max(PRUNE_THRESHOLD);
         }
     }
 }

@@ -12,7 +12,7 @@ use ecow::EcoString;
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use super::counted::{Counted, Hashed};
-use super::counts::{Attribution, Counts};
+use super::counts::{Attribution, StatsAccumulator};
 use super::late::is_late;
 use super::{AgentTime, Subject, Sums};
 use crate::agent::digest_state;
@@ -76,7 +76,7 @@ fn hash_time(quarter: LogTime, agent: &AgentId) -> u64 {
 }
 
 /// Adds one contact to a `Tally`.
-struct Adding<'a, T> {
+struct StatsAdder<'a, T> {
     tally: &'a mut Tally,
     channel: Channel,
     targets: T,
@@ -146,12 +146,12 @@ impl Tally {
         record: &ContactRecord,
         targets: impl Fn(&QueueId) -> ServiceTarget,
     ) {
-        self.add_contact_by(record, targets, true);
+        self.add_contact_with(record, targets, true);
     }
 
     /// Like `add_contact`. `knows_closed` selects whether [arrivals at a closed
     /// queue](QueueCounters::closed) are counted separately.
-    pub(crate) fn add_contact_by(
+    pub(crate) fn add_contact_with(
         &mut self,
         record: &ContactRecord,
         targets: impl Fn(&QueueId) -> ServiceTarget,
@@ -159,7 +159,7 @@ impl Tally {
     ) {
         // A contact closed at the moment of the upgrade predates interval statistics.
         if self.since <= record.closed {
-            let mut adding = Adding::new(self, record.channel, targets);
+            let mut adding = StatsAdder::new(self, record.channel, targets);
             adding.knows_closed = knows_closed;
             adding.count_contact(record);
         }
@@ -168,13 +168,13 @@ impl Tally {
     /// Adds a contact that closed before `since`, using the service level targets in its record.
     pub(crate) fn add_earlier_contact(&mut self, record: &ContactRecord) {
         let targets = |_: &QueueId| ServiceTarget::NONE;
-        Adding::new(self, record.channel, targets).count_contact(record);
+        StatsAdder::new(self, record.channel, targets).count_contact(record);
     }
 
     /// Adds a history chunk that was recorded before `since`.
-    pub(crate) fn add_earlier_passage(&mut self, passage: &Passage) {
+    pub(crate) fn add_earlier_chunk(&mut self, passage: &Passage) {
         let targets = |_: &QueueId| ServiceTarget::NONE;
-        Adding::new(self, passage.channel, targets).count_passage(passage);
+        StatsAdder::new(self, passage.channel, targets).count_passage(passage);
     }
 
     /// Adds the agent times of `other`.
@@ -186,12 +186,12 @@ impl Tally {
 
     /// Adds a history chunk of a live contact at the time it is recorded.
     pub fn add_passage(&mut self, passage: &Passage, recorded: LogTime) {
-        self.add_passage_by(passage, recorded, true);
+        self.add_chunk_with(passage, recorded, true);
     }
 
     /// Like `add_passage`. `knows_closed` selects whether [arrivals at a closed
     /// queue](QueueCounters::closed) are counted separately.
-    pub(crate) fn add_passage_by(
+    pub(crate) fn add_chunk_with(
         &mut self,
         passage: &Passage,
         recorded: LogTime,
@@ -199,7 +199,7 @@ impl Tally {
     ) {
         if self.since <= recorded {
             let targets = |_: &QueueId| ServiceTarget::NONE;
-            let mut adding = Adding::new(self, passage.channel, targets);
+            let mut adding = StatsAdder::new(self, passage.channel, targets);
             adding.knows_closed = knows_closed;
             adding.count_passage(passage);
         }
@@ -214,7 +214,7 @@ impl Tally {
     ) {
         if self.since <= attribution.at {
             let targets = |_: &QueueId| ServiceTarget::NONE;
-            Adding::new(self, channel, targets).count(attribution, |c| c.wrap_up(spent));
+            StatsAdder::new(self, channel, targets).count(attribution, |c| c.wrap_up(spent));
         }
     }
 
@@ -227,7 +227,8 @@ impl Tally {
     ) {
         if self.since <= attribution.at {
             let targets = |_: &QueueId| ServiceTarget::NONE;
-            Adding::new(self, channel, targets).count_outgoing(attribution, |c| c.wrap_up(spent));
+            StatsAdder::new(self, channel, targets)
+                .count_outgoing(attribution, |c| c.wrap_up(spent));
         }
     }
 
@@ -252,7 +253,7 @@ impl Tally {
         if self.since <= now {
             let quarter = interval_start(now);
             let is_it = |(at, id): &(LogTime, AgentId)| *at == quarter && id == agent;
-            if !self.times.has_at(*known, is_it) {
+            if !self.times.key_matches_at(*known, is_it) {
                 let key = || (quarter, agent.clone());
                 *known = self.times.position(hash_time(quarter, agent), is_it, key);
             }
@@ -266,17 +267,22 @@ impl Tally {
         if self.since == LogTime(0) {
             return 0;
         }
-        digest.start(KIND);
+        digest.start(STATS_HASH_TAG);
         digest.u64(self.since.0).u32(self.states.len() as u32);
         self.states.iter().for_each(|state| digest_record(digest, state));
         let mut sum = digest.finish();
         for ((quarter, agent), AgentTime { handling, available }) in self.times.iter() {
-            digest.start(KIND);
-            digest.u64(quarter.0).u8(TIME).str(agent.as_str()).u64(handling.0).u64(available.0);
+            digest.start(STATS_HASH_TAG);
+            digest
+                .u64(quarter.0)
+                .u8(AGENT_TIME_TAG)
+                .str(agent.as_str())
+                .u64(handling.0)
+                .u64(available.0);
             sum = sum.wrapping_add(digest.finish());
         }
         for (TallyKey { quarter, subject, id, channel }, sums) in self.rows.iter() {
-            digest.start(KIND);
+            digest.start(STATS_HASH_TAG);
             digest.u64(quarter.0).u8(*subject as u8).str(id).u8(*channel as u8);
             let Sums { contacts, outgoing } = sums;
             contacts.digest(digest);
@@ -288,9 +294,9 @@ impl Tally {
 }
 
 /// Hash domain tag for interval statistics.
-const KIND: u8 = 16;
+const STATS_HASH_TAG: u8 = 16;
 /// Hash tag for agent times, in the position where counter rows have their subject.
-const TIME: u8 = u8::MAX;
+const AGENT_TIME_TAG: u8 = u8::MAX;
 
 fn digest_record(out: &mut Digest, record: &AgentRecord) {
     let AgentRecord { agent, site, state, began, ended, set_by } = record;
@@ -301,7 +307,7 @@ fn digest_record(out: &mut Digest, record: &AgentRecord) {
     });
 }
 
-impl<'a, T> Adding<'a, T> {
+impl<'a, T> StatsAdder<'a, T> {
     fn new(tally: &'a mut Tally, channel: Channel, targets: T) -> Self {
         Self { tally, channel, targets, rows: [u32::MAX; 3], knows_closed: true }
     }
@@ -328,7 +334,7 @@ impl<'a, T> Adding<'a, T> {
                 && key.channel == channel
         };
         let row = &mut self.rows[subject as usize];
-        if !self.tally.rows.has_at(*row, is_it) {
+        if !self.tally.rows.key_matches_at(*row, is_it) {
             let key = || TallyKey { quarter, subject, id: id.into(), channel };
             *row = self.tally.rows.position(hash_row(quarter, subject, id, channel), is_it, key);
         }
@@ -336,7 +342,7 @@ impl<'a, T> Adding<'a, T> {
     }
 }
 
-impl<T: Fn(&QueueId) -> ServiceTarget> Counts for Adding<'_, T> {
+impl<T: Fn(&QueueId) -> ServiceTarget> StatsAccumulator for StatsAdder<'_, T> {
     fn knows_closed(&self) -> bool {
         self.knows_closed
     }

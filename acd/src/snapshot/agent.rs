@@ -11,7 +11,7 @@ use crate::agent::{
 };
 use crate::catalogue::Skill;
 use crate::channel::Medium;
-use crate::codec::stored::{Stored, no_choice, required, stored_messages};
+use crate::codec::stored::{Stored, missing_oneof, required, stored_messages};
 use crate::config::agent::{normalise_teams, unique};
 use crate::config::{AgentConfig, Assignment, Phone, limit};
 use crate::event::NotReadyReason;
@@ -240,7 +240,7 @@ impl Stored<v1::Presence> for Presence {
 
     fn from_stored(stored: v1::Presence, at: &'static str) -> Result<Self, Rejection> {
         use v1::presence as wire;
-        Ok(match stored.presence.ok_or_else(|| no_choice("Presence.presence"))? {
+        Ok(match stored.presence.ok_or_else(|| missing_oneof("Presence.presence"))? {
             wire::Presence::Offline(wire::Offline {}) => Self::Offline,
             wire::Presence::Ready(wire::Ready {}) => Self::Ready,
             wire::Presence::NotReady(reason) => Self::NotReady(Stored::from_stored(reason, at)?),
@@ -270,7 +270,7 @@ impl Stored<v1::NotReadyReason> for NotReadyReason {
 
     fn from_stored(stored: v1::NotReadyReason, _: &'static str) -> Result<Self, Rejection> {
         use v1::not_ready_reason as wire;
-        Ok(match stored.reason.ok_or_else(|| no_choice("NotReadyReason.reason"))? {
+        Ok(match stored.reason.ok_or_else(|| missing_oneof("NotReadyReason.reason"))? {
             wire::Reason::LoggedIn(wire::LoggedIn {}) => Self::LoggedIn,
             wire::Reason::Rona(wire::Rona {}) => Self::Rona,
             wire::Reason::Said(label) => Self::Said(Label::new(&label)?),
@@ -294,7 +294,7 @@ impl Stored<v1::AgentState> for AgentState {
 
     fn from_stored(stored: v1::AgentState, at: &'static str) -> Result<Self, Rejection> {
         use v1::agent_state as wire;
-        Ok(match stored.state.ok_or_else(|| no_choice("AgentState.state"))? {
+        Ok(match stored.state.ok_or_else(|| missing_oneof("AgentState.state"))? {
             wire::State::Ready(wire::Nothing {}) => Self::Ready,
             wire::State::NotReady(reason) => Self::NotReady(Stored::from_stored(reason, at)?),
             wire::State::Unreachable(wire::Nothing {}) => Self::Unreachable,

@@ -6,7 +6,7 @@ use proto::stored::v1;
 
 use super::{any_duration, any_time, any_time_or_none, bad};
 use crate::agent::Agent;
-use crate::codec::stored::{Stored, missing, no_choice, stored_messages, stored_words};
+use crate::codec::stored::{Stored, missing, missing_oneof, stored_messages, stored_words};
 use crate::config::{Grade, Requirements, limit, normalise_requirements};
 use crate::contact::{
     Callback, Contact, Details, Earlier, Engagement, Origin, PastOffer, Preferred, Stage,
@@ -236,7 +236,7 @@ fn read_stage(stored: Option<v1::Stage>, tables: Tables<'_>) -> Result<Stage, Re
     use v1::stage as wire;
     let engagement = |with| read_engagement(with, tables);
     let stage = stored.ok_or_else(|| missing("Contact.stage"))?.stage;
-    Ok(match stage.ok_or_else(|| no_choice("Stage.stage"))? {
+    Ok(match stage.ok_or_else(|| missing_oneof("Stage.stage"))? {
         wire::Stage::Scheduled(wire::Scheduled { until_ms }) => {
             Stage::Scheduled { until: LogTime(until_ms) }
         }

@@ -5,7 +5,7 @@ use alloc::string::ToString;
 use proto::stored::v1;
 
 use super::any_time;
-use crate::codec::stored::{Stored, no_choice, stored_messages, stored_words};
+use crate::codec::stored::{Stored, missing_oneof, stored_messages, stored_words};
 use crate::dedup::{AnsweredRequest, ClosedContact, FirstAnswer};
 use crate::ids::{DrillId, NodeId, Revision, Seq};
 use crate::record::Outcome;
@@ -80,7 +80,7 @@ impl Stored<v1::FirstAnswer> for AnsweredRequest {
     fn from_stored(stored: v1::FirstAnswer, _: &'static str) -> Result<Self, Rejection> {
         use v1::first_answer as wire;
         let v1::FirstAnswer { request, fingerprint, answer, charge } = stored;
-        let answer = match answer.ok_or_else(|| no_choice("FirstAnswer.answer"))? {
+        let answer = match answer.ok_or_else(|| missing_oneof("FirstAnswer.answer"))? {
             wire::Answer::Done(wire::Done {}) => Ok(Reply::Done),
             wire::Answer::Revised(revision) => Ok(Reply::Revised { revision: Revision(revision) }),
             wire::Answer::NodeAdded(node) => Ok(Reply::NodeAdded { node: NodeId(node) }),

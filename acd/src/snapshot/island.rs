@@ -32,7 +32,7 @@ stored_messages! {
 
 impl Centre {
     /// Returns the items to merge, other than records, for an island that ended at `over`.
-    pub(crate) fn items_to_hand_back(&self, island: &Island, over: LogTime) -> Vec<Item> {
+    pub(crate) fn items_to_merge(&self, island: &Island, over: LogTime) -> Vec<Item> {
         let end = Clocks { now: over, ..self.clocks }.attended();
         let times = self.tally.times.clone();
         let times = Tally { since: island.began, times, ..Tally::default() };
@@ -53,7 +53,7 @@ impl Centre {
         live.sort_by_key(|contact| contact.seq);
         let live = live.into_iter().map(|contact| {
             let mut contact = contact.clone();
-            each_deadline(&mut contact, |deadline| left(deadline, end));
+            map_deadlines(&mut contact, |deadline| left(deadline, end));
             Item::Contact(contact::write(&contact, names))
         });
 
@@ -73,7 +73,10 @@ impl Centre {
 
     /// Decodes a live contact from an island. The objects that it refers to may have been deleted
     /// since.
-    pub(crate) fn read_handed_back(&self, mut stored: v1::Contact) -> Result<Contact, Rejection> {
+    pub(crate) fn read_island_contact(
+        &self,
+        mut stored: v1::Contact,
+    ) -> Result<Contact, Rejection> {
         let is_there = |id: &str| self.agents.find(id).is_some();
         stored.preferred = stored.preferred.filter(|preferred| is_there(&preferred.agent));
         if agent_of(&stored).is_some_and(|id| !is_there(id)) {
@@ -89,13 +92,13 @@ impl Centre {
         let tables = contact::Tables { queues, agents, sites, principals };
         let mut contact = contact::read(stored, tables)?;
         let now = self.clocks.attended();
-        each_deadline(&mut contact, |left| now.plus(Millis(left.0)));
+        map_deadlines(&mut contact, |left| now.plus(Millis(left.0)));
         Ok(contact)
     }
 
     /// Returns a copy of `agent` with the state reported by an island. The site of the session's
     /// phone may no longer exist.
-    pub(crate) fn read_worker(
+    pub(crate) fn read_island_agent(
         &self,
         agent: &Agent,
         stored: v1::IslandAgent,
@@ -136,7 +139,7 @@ fn left(deadline: AttendedTime, now: AttendedTime) -> AttendedTime {
 }
 
 /// Maps each of the contact's deadlines through `turn`.
-fn each_deadline(contact: &mut Contact, turn: impl Fn(AttendedTime) -> AttendedTime) {
+fn map_deadlines(contact: &mut Contact, turn: impl Fn(AttendedTime) -> AttendedTime) {
     contact.wait_deadline = turn(contact.wait_deadline);
     match &mut contact.stage {
         Stage::Scheduled { .. } | Stage::Queued => {}

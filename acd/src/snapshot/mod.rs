@@ -61,7 +61,7 @@ use crate::identity::Holder;
 use crate::ids::{AlarmId, CalendarId, ChoiceId, NodeId, PrincipalId, Revision, Seq, WebhookId};
 use crate::island::{GivenBack, OwnIsland};
 use crate::members::{IssuedToken, Recovery};
-use crate::open_lines::OpenLines;
+use crate::open_lines::CallLeases;
 use crate::password::{Invitation, Password};
 use crate::queue::Queue;
 use crate::rejection::Rejection;
@@ -113,7 +113,7 @@ pub struct Snapshot {
     webhooks: BTreeMap<WebhookId, Webhook>,
     vouchers: Fork<Voucher>,
     given_back: BTreeMap<u64, GivenBack>,
-    open_lines: OpenLines,
+    open_lines: CallLeases,
     state_to_hash: StateToHash,
 }
 

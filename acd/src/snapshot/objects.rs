@@ -9,7 +9,7 @@ use proto::stored::v1;
 use super::{Globals, any_time, any_time_or_none, members};
 use crate::catalogue::{CalendarEntry, Skill};
 use crate::codec::command::{few_contacts, few_recordings};
-use crate::codec::stored::{Stored, malformed, no_choice, required, stored_messages};
+use crate::codec::stored::{Stored, malformed, missing_oneof, required, stored_messages};
 use crate::config::{
     Calendar, CallbackRules, CardRules, Provider, QueueConfig, RecordingRules, Retention, Settings,
     SiteConfig, limit, normalise_customer_attributes,
@@ -227,7 +227,7 @@ impl Stored<v1::Site> for Site {
             state: Stored::from_stored(state, "Site.state")?,
             silent,
             drain: Stored::from_stored(drain, at)?,
-            cut_off: limited_cut_off(Stored::from_stored(cut_off, "Site.cut_off")?)?,
+            cut_off: checked_link_failures(Stored::from_stored(cut_off, "Site.cut_off")?)?,
             calls_over: calls_over_ms.map(LogTime),
             island_until: island_until_ms.map(LogTime),
             metrics: Stored::from_stored(metrics, "Site.metrics")?,
@@ -237,7 +237,7 @@ impl Stored<v1::Site> for Site {
     }
 }
 
-fn limited_cut_off(list: Vec<CutOff>) -> Result<Vec<CutOff>, Rejection> {
+fn checked_link_failures(list: Vec<CutOff>) -> Result<Vec<CutOff>, Rejection> {
     limit("sites that cannot be reached", list.len(), limits::SITES_MAX)?;
     match list.is_sorted_by(|a, b| a.site < b.site) {
         true => Ok(list),
@@ -263,7 +263,7 @@ impl Stored<v1::SiteState> for SiteState {
 
     fn from_stored(stored: v1::SiteState, _: &'static str) -> Result<Self, Rejection> {
         use v1::site_state as wire;
-        Ok(match stored.state.ok_or_else(|| no_choice("SiteState.state"))? {
+        Ok(match stored.state.ok_or_else(|| missing_oneof("SiteState.state"))? {
             wire::State::Active(wire::Active {}) => Self::Active,
             wire::State::Suspect(wire::Suspect {}) => Self::Suspect,
             wire::State::Lost(wire::Lost {}) => Self::Lost,

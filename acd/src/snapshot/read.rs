@@ -15,7 +15,7 @@ use super::{FORMAT_VERSION, Globals, agent, bad, contact, members, objects, tall
 use crate::alarm::Alarm;
 use crate::catalogue::{CalendarEntry, Skill};
 use crate::centre::Centre;
-use crate::codec::stored::{Stored, no_choice};
+use crate::codec::stored::{Stored, missing_oneof};
 use crate::config::{ChoiceEntry, ChoiceList, limit};
 use crate::dedup::{AnsweredRequest, ClosedContact};
 use crate::drill::Drill;
@@ -47,15 +47,15 @@ use crate::webhook::Webhook;
 /// An invalid chunk consumes the restorer, so restoring cannot continue after an error. At most one
 /// item of up to [`limits::SNAPSHOT_ITEM_BYTES_MAX`] is buffered.
 pub struct Restorer {
-    partial: Box<Partial>,
+    partial: Box<PartialSnapshot>,
 }
 
-struct Partial {
+struct PartialSnapshot {
     centre: Centre,
     /// The bytes of an incomplete item.
     pending: Vec<u8>,
     /// Position of the last item read.
-    position: Option<Position>,
+    position: Option<ItemSortKey>,
     /// Number of items read.
     items: u64,
     /// Checksum of everything before the trailer.
@@ -66,7 +66,7 @@ struct Partial {
 
 /// The sort key of an item. Items must be in strictly ascending order.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-enum Position {
+enum ItemSortKey {
     Header,
     Centre,
     Site(Seq),
@@ -119,7 +119,7 @@ impl Default for Restorer {
 impl Restorer {
     /// Creates an empty restorer.
     pub fn new() -> Self {
-        let partial = Partial {
+        let partial = PartialSnapshot {
             centre: Centre::new(),
             pending: Vec::new(),
             position: None,
@@ -148,7 +148,7 @@ impl Restorer {
     /// Returns [`Rejection::BadSnapshot`] if the snapshot is incomplete or the restored state does
     /// not match the stored hash.
     pub fn finish(self) -> Result<Centre, Rejection> {
-        let Partial { mut centre, pending, state_hash, .. } = *self.partial;
+        let PartialSnapshot { mut centre, pending, state_hash, .. } = *self.partial;
         let Some(state_hash) = state_hash else {
             return Err(bad("cut short: it ends before its trailer"));
         };
@@ -163,7 +163,7 @@ impl Restorer {
     }
 }
 
-impl Partial {
+impl PartialSnapshot {
     fn push(&mut self, mut rest: &[u8]) -> Result<(), Rejection> {
         while !rest.is_empty() {
             if self.pending.is_empty() {
@@ -220,7 +220,7 @@ impl Partial {
     /// Processes one item, including its length prefix.
     fn take(&mut self, framed: &[u8], prefix: usize) -> Result<(), Rejection> {
         let item = self.items + 1;
-        self.admit(framed, prefix).map_err(|rejection| match rejection {
+        self.restore_item(framed, prefix).map_err(|rejection| match rejection {
             // The item itself is valid.
             Rejection::RulesUnknown { .. } => rejection,
             Rejection::BadSnapshot { what } => bad(format!("item {item}: {what}")),
@@ -230,11 +230,11 @@ impl Partial {
         Ok(())
     }
 
-    fn admit(&mut self, framed: &[u8], prefix: usize) -> Result<(), Rejection> {
+    fn restore_item(&mut self, framed: &[u8], prefix: usize) -> Result<(), Rejection> {
         let bytes = &framed[prefix..];
         let item = v1::SnapshotItem::decode(Bytes::copy_from_slice(bytes))
             .map_err(|_| bad("not a SnapshotItem message"))?;
-        let item = item.item.ok_or_else(|| no_choice("SnapshotItem.item"))?;
+        let item = item.item.ok_or_else(|| missing_oneof("SnapshotItem.item"))?;
         if let Item::Trailer(trailer) = item {
             return self.trailer(trailer, bytes);
         }
@@ -248,17 +248,17 @@ impl Partial {
                          {FORMAT_VERSION}"
                     )));
                 }
-                Position::Header
+                ItemSortKey::Header
             }
             Item::Centre(stored) => {
                 centre.set_globals(Globals::from_stored(stored, "Centre")?);
-                Position::Centre
+                ItemSortKey::Centre
             }
             Item::Site(stored) => {
                 let site = Site::from_stored(stored, "Site")?;
                 let seq = centre.drawn(site.seq)?;
                 insert(&mut centre.sites, site, "sites", limits::SITES_MAX)?;
-                Position::Site(seq)
+                ItemSortKey::Site(seq)
             }
             Item::Node(stored) => {
                 let node = members::read_node(stored, &centre.sites)?;
@@ -268,25 +268,25 @@ impl Partial {
                 let id = node.id;
                 centre.nodes.insert(id, node);
                 limit("nodes", centre.nodes.len(), limits::NODES_MAX)?;
-                Position::Node(id)
+                ItemSortKey::Node(id)
             }
             Item::Skill(stored) => {
                 let skill = Skill::from_stored(stored, "Skill")?;
                 let id = skill.id.clone();
                 insert(&mut centre.skills, skill, "skills", limits::SKILLS_MAX)?;
-                Position::Skill(id)
+                ItemSortKey::Skill(id)
             }
             Item::Calendar(stored) => {
                 let calendar = CalendarEntry::from_stored(stored, "CalendarEntry")?;
                 let seq = centre.drawn(calendar.seq)?;
                 insert(&mut centre.calendars, calendar, "calendars", limits::CALENDARS_MAX)?;
-                Position::Calendar(seq)
+                ItemSortKey::Calendar(seq)
             }
             Item::Queue(stored) => {
                 let queue = Queue::from_stored(stored, "Queue")?;
                 let seq = centre.drawn(queue.seq)?;
                 insert(&mut centre.queues, queue, "queues", limits::QUEUES_MAX)?;
-                Position::Queue(seq)
+                ItemSortKey::Queue(seq)
             }
             Item::Agent(stored) => {
                 let Centre { queues, sites, skills, profiles, .. } = &mut *centre;
@@ -294,24 +294,24 @@ impl Partial {
                 let agent = agent::read(stored, tables, profiles)?;
                 let seq = centre.drawn(agent.seq)?;
                 insert(&mut centre.agents, agent, "agents", limits::AGENTS_MAX)?;
-                Position::Agent(seq)
+                ItemSortKey::Agent(seq)
             }
             Item::Principal(stored) => {
                 let principal = Principal::from_stored(stored, "Principal")?;
                 let id = principal.id.clone();
                 insert(&mut centre.principals, principal, "principals", limits::PRINCIPALS_MAX)?;
-                Position::Principal(id)
+                ItemSortKey::Principal(id)
             }
             Item::Ingress(stored) => {
                 let (id, nodes) = objects::read_ingress(stored)?;
                 centre.ingresses.insert(id.clone(), nodes);
-                Position::Ingress(id)
+                ItemSortKey::Ingress(id)
             }
             Item::Holder(stored) => {
                 let holder = Holder::from_stored(stored, "Holder")?;
                 let id = holder.id.clone();
                 insert(&mut centre.holders, holder, "holders", limits::HOLDERS_MAX)?;
-                Position::Holder(id)
+                ItemSortKey::Holder(id)
             }
             Item::Contact(stored) => {
                 let Centre { queues, agents, sites, principals, .. } = &*centre;
@@ -319,7 +319,7 @@ impl Partial {
                 let contact = contact::read(stored, tables)?;
                 let seq = centre.drawn(contact.seq)?;
                 insert(&mut centre.contacts, contact, "contacts", limits::CONTACTS_MAX)?;
-                Position::Contact(seq)
+                ItemSortKey::Contact(seq)
             }
             Item::ClosedContact(stored) => {
                 let contact = ClosedContact::from_stored(stored, "ClosedContact")?;
@@ -330,7 +330,7 @@ impl Partial {
                 limit("remembered contacts", centre.closed.len() + 1, limits::REMEMBERED_MAX)?;
                 let closed = contact.closed;
                 centre.closed.remember(contact, &mut centre.digest);
-                Position::Closed(closed, self.items)
+                ItemSortKey::Closed(closed, self.items)
             }
             Item::FirstAnswer(stored) => {
                 let answered = AnsweredRequest::from_stored(stored, "FirstAnswer")?;
@@ -339,7 +339,7 @@ impl Partial {
                 limit("remembered requests", count, limits::REQUESTS_TOTAL_MAX)?;
                 // A duplicate is rejected below, before it can be looked up.
                 centre.requests.insert(answered, &mut centre.digest);
-                Position::Answer(id)
+                ItemSortKey::Answer(id)
             }
             Item::Drill(stored) => {
                 let drill = Drill::from_stored(stored, "Drill")?;
@@ -349,21 +349,21 @@ impl Partial {
                 }
                 let id = drill.id;
                 centre.drills.push(drill);
-                Position::Drill(id)
+                ItemSortKey::Drill(id)
             }
             Item::Elevation(stored) => {
                 let elevation = Elevation::from_stored(stored, "Elevation")?;
                 let number = centre.drawn(elevation.number)?;
                 limit("elevations", centre.elevations.len() + 1, limits::ELEVATIONS_MAX)?;
                 centre.elevations.insert(number, elevation);
-                Position::Elevation(number)
+                ItemSortKey::Elevation(number)
             }
             Item::Alarm(stored) => {
                 let alarm = Alarm::from_stored(stored, "Alarm")?;
                 limit("alarms", centre.alarms.len() + 1, limits::ALARMS_MAX)?;
                 let id = alarm.id.clone();
                 centre.alarms.insert(id.clone(), alarm);
-                Position::Alarm(id)
+                ItemSortKey::Alarm(id)
             }
             Item::Timetable(stored) => {
                 let timetable = Timetable::from_stored(stored, "Timetable")?;
@@ -372,7 +372,7 @@ impl Partial {
                     return Err(bad("a timetable of a calendar that is not there"));
                 }
                 centre.timetables.insert(of.clone(), timetable);
-                Position::Timetable(of)
+                ItemSortKey::Timetable(of)
             }
             Item::Choice(stored) => {
                 let entry = ChoiceEntry::from_stored(stored, "ChoiceEntry")?;
@@ -383,71 +383,71 @@ impl Partial {
                 }
                 centre.choices.insert((list, id.clone()), entry);
                 limit("breaks and dispositions", centre.choices.len(), 2 * limits::CHOICES_MAX)?;
-                Position::Choice(list, id)
+                ItemSortKey::Choice(list, id)
             }
             Item::Tally(stored) => {
                 tally::read(stored, &mut centre.tally)?;
-                Position::Tally(self.items)
+                ItemSortKey::Tally(self.items)
             }
             Item::Erasure(stored) => {
                 let erasure = Erasure::from_stored(stored, "Erasure")?;
                 let customer = erasure.customer;
                 Arc::make_mut(&mut centre.erasures).insert(erasure);
                 limit("customers who were erased", centre.erasures.len(), limits::ERASURES_MAX)?;
-                Position::Erasure(customer)
+                ItemSortKey::Erasure(customer)
             }
             Item::SshKey(stored) => {
                 let key = SshKey::from_stored(stored, "SshKey")?;
                 let public = key.key.clone();
                 Arc::make_mut(&mut centre.ssh_keys).insert(key);
                 limit("SSH keys", centre.ssh_keys.len(), limits::SSH_KEYS_MAX)?;
-                Position::SshKey(public)
+                ItemSortKey::SshKey(public)
             }
             Item::SignInSession(stored) => {
                 let session = SignInSession::from_stored(stored, "SignInSession")?;
                 let key = session.key.clone();
                 let max = limits::SESSIONS_MAX;
                 insert(&mut centre.sign_ins, session, "sessions of people", max)?;
-                Position::SignInSession(key)
+                ItemSortKey::SignInSession(key)
             }
             Item::Password(stored) => {
                 let password = Password::from_stored(stored, "Password")?;
                 let principal = password.principal.clone();
                 let max = limits::PASSWORDS_MAX;
                 insert(&mut centre.passwords, password, "passwords of people", max)?;
-                Position::Password(principal)
+                ItemSortKey::Password(principal)
             }
             Item::Invitation(stored) => {
                 let invitation = Invitation::from_stored(stored, "Invitation")?;
                 let key = invitation.key.clone();
                 let max = limits::INVITATIONS_MAX;
                 insert(&mut centre.invitations, invitation, "invitations of people", max)?;
-                Position::Invitation(key)
+                ItemSortKey::Invitation(key)
             }
             Item::Webhook(stored) => {
                 let webhook = Webhook::from_stored(stored, "Webhook")?;
                 let id = webhook.config.id.clone();
                 centre.webhooks.insert(id.clone(), webhook);
                 limit("webhooks", centre.webhooks.len(), limits::WEBHOOKS_MAX)?;
-                Position::Webhook(id)
+                ItemSortKey::Webhook(id)
             }
             Item::Voucher(stored) => {
                 let voucher = Voucher::from_stored(stored, "Voucher")?;
                 let principal = voucher.principal.clone();
                 let max = limits::VOUCHERS_MAX;
                 insert(&mut centre.vouchers, voucher, "people who sign in by the provider", max)?;
-                Position::Voucher(principal)
+                ItemSortKey::Voucher(principal)
             }
             Item::GivenBack(stored) => {
                 let known = GivenBack::from_stored(stored, "GivenBack")?;
                 let epoch = known.island.epoch;
                 centre.given_back.insert(epoch, known);
                 limit("islands", centre.given_back.len(), limits::GIVEN_BACK_MAX)?;
-                Position::GivenBack(epoch)
+                ItemSortKey::GivenBack(epoch)
             }
             Item::OpenLine(stored) => {
                 let line = OpenLine::from_stored(stored, "OpenLine")?;
-                let position = Position::OpenLine(line.customer, line.contact.clone());
+                let position = ItemSortKey::OpenLine(line.customer, line.contact.clone());
                 centre.open_lines.insert(line);
                 limit("open lines", centre.open_lines.len(), limits::OPEN_LINES_MAX)?;
                 position
@@ -457,11 +457,11 @@ impl Partial {
         self.advance(position)
     }
 
-    fn advance(&mut self, position: Position) -> Result<(), Rejection> {
+    fn advance(&mut self, position: ItemSortKey) -> Result<(), Rejection> {
         let (fits, otherwise) = match &self.position {
-            None => (position == Position::Header, "a snapshot begins with its header"),
-            Some(Position::Header) => {
-                (position == Position::Centre, "the centre follows the header")
+            None => (position == ItemSortKey::Header, "a snapshot begins with its header"),
+            Some(ItemSortKey::Header) => {
+                (position == ItemSortKey::Centre, "the centre follows the header")
             }
             Some(before) => (*before < position, "out of order, or there twice"),
         };
@@ -473,7 +473,7 @@ impl Partial {
     }
 
     fn trailer(&mut self, trailer: v1::SnapshotTrailer, bytes: &[u8]) -> Result<(), Rejection> {
-        self.advance(Position::Trailer)?;
+        self.advance(ItemSortKey::Trailer)?;
         let v1::SnapshotTrailer { items, state_hash, checksum } = trailer.clone();
         if items != self.items {
             return Err(bad(format!("the trailer follows {items} items, not {}", self.items)));

@@ -13,20 +13,20 @@ use super::bad;
 use crate::centre::Centre;
 use crate::contact::{Contact, Engagement, Stage};
 use crate::ids::OfferToken;
-use crate::matching::{View, view};
+use crate::matching::{MatchView, view};
 use crate::rejection::Rejection;
 use crate::table::Slot;
 
 impl Centre {
     /// Rebuilds all derived state after the tables have been read.
     pub(super) fn rebuild(&mut self) -> Result<(), Rejection> {
-        self.count()?;
+        self.rebuild_counts()?;
         for slot in self.contacts.slots() {
             self.calls.add(slot, self.contacts.get(slot));
         }
         let agents: Vec<_> = self.agents.slots().collect();
         for agent in &agents {
-            self.list_phones(*agent);
+            self.index_phones(*agent);
         }
         // Add agents before any contact, so that no agent's line is examined.
         for agent in agents {
@@ -35,7 +35,7 @@ impl Centre {
         let contacts: Vec<_> = self.contacts.slots().collect();
         for contact in contacts {
             if self.contacts.get(contact).stage == Stage::Queued {
-                self.take_place(contact)?;
+                self.restore_queue_position(contact)?;
             }
         }
         // Every entity is marked as changed, so this sets all timers and computes all hashes.
@@ -45,7 +45,7 @@ impl Centre {
     }
 
     /// Recomputes agents' work, queue lengths and site engagements.
-    fn count(&mut self) -> Result<(), Rejection> {
+    fn rebuild_counts(&mut self) -> Result<(), Rejection> {
         let mut engaged: Vec<(OfferToken, Slot<Contact>, Engagement)> = Vec::new();
         let contacts: Vec<_> = self.contacts.slots().collect();
         for slot in contacts {
@@ -80,14 +80,14 @@ impl Centre {
     }
 
     /// Inserts a waiting contact into its class, or into its preferred agent's line.
-    fn take_place(&mut self, slot: Slot<Contact>) -> Result<(), Rejection> {
+    fn restore_queue_position(&mut self, slot: Slot<Contact>) -> Result<(), Rejection> {
         let contact = self.contacts.get(slot);
         let place = contact.place();
         match &contact.preferred {
             Some(preferred) => {
                 let agent = self.agents.find(preferred.agent.as_str());
                 let agent = agent.ok_or_else(|| bad("a contact waits for an unknown agent"))?;
-                self.matcher.enter_for(slot, place, agent);
+                self.matcher.enqueue_for_agent(slot, place, agent);
             }
             None => {
                 let key = self.demand_key(contact);

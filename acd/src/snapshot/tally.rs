@@ -12,7 +12,7 @@ use crate::report::Tally;
 use crate::time::LogTime;
 
 /// Maximum number of rows, times or states per item. Each takes at most 600 bytes.
-const PART: usize = 100;
+const ITEM_ROWS_MAX: usize = 100;
 
 pub(super) fn write(tally: &Tally) -> Vec<v1::Tally> {
     if tally.since == LogTime(0) {
@@ -21,13 +21,14 @@ pub(super) fn write(tally: &Tally) -> Vec<v1::Tally> {
     let v1::Tally { since_ms, mut rows, mut states, mut times } = tally.to_stored();
     let mut parts = Vec::new();
     while parts.is_empty() || !rows.is_empty() || !times.is_empty() || !states.is_empty() {
-        let later = rows.split_off(rows.len().min(PART));
+        let later = rows.split_off(rows.len().min(ITEM_ROWS_MAX));
         let first = core::mem::replace(&mut rows, later);
         // All rows come first, then times, then states.
-        let later = times.split_off(if rows.is_empty() { times.len().min(PART) } else { 0 });
+        let later =
+            times.split_off(if rows.is_empty() { times.len().min(ITEM_ROWS_MAX) } else { 0 });
         let spent = core::mem::replace(&mut times, later);
         let is_last = rows.is_empty() && times.is_empty();
-        let later = states.split_off(if is_last { states.len().min(PART) } else { 0 });
+        let later = states.split_off(if is_last { states.len().min(ITEM_ROWS_MAX) } else { 0 });
         let of_them = core::mem::replace(&mut states, later);
         parts.push(v1::Tally { since_ms, rows: first, states: of_them, times: spent });
     }

@@ -57,35 +57,35 @@ impl Snapshot {
         let mut out = Writer::new(sink);
         out.item(Item::Header(v1::SnapshotHeader { format_version: FORMAT_VERSION }));
         out.item(Item::Centre(globals.to_stored()));
-        for site in by_number(sites, |site| site.seq.0) {
+        for site in sorted_by_number(sites, |site| site.seq.0) {
             out.item(Item::Site(site.to_stored()));
         }
         for node in nodes.values() {
             out.item(Item::Node(members::write_node(node, sites)));
         }
-        for skill in by_id(skills) {
+        for skill in sorted_by_id(skills) {
             out.item(Item::Skill(skill.to_stored()));
         }
-        for calendar in by_number(calendars, |calendar| calendar.seq.0) {
+        for calendar in sorted_by_number(calendars, |calendar| calendar.seq.0) {
             out.item(Item::Calendar(calendar.to_stored()));
         }
-        for queue in by_number(queues, |queue| queue.seq.0) {
+        for queue in sorted_by_number(queues, |queue| queue.seq.0) {
             out.item(Item::Queue(queue.to_stored()));
         }
-        for agent in by_number(agents, |agent| agent.seq.0) {
+        for agent in sorted_by_number(agents, |agent| agent.seq.0) {
             out.item(Item::Agent(agent::write(agent, sites)));
         }
-        for principal in by_id(principals) {
+        for principal in sorted_by_id(principals) {
             out.item(Item::Principal(principal.to_stored()));
         }
         for (principal, nodes) in ingresses {
             out.item(Item::Ingress(objects::write_ingress(principal, nodes)));
         }
-        for holder in by_id(holders) {
+        for holder in sorted_by_id(holders) {
             out.item(Item::Holder(holder.to_stored()));
         }
         let names = contact::Names { queues, agents, sites };
-        for contact in by_number(contacts, |contact| contact.seq.0) {
+        for contact in sorted_by_number(contacts, |contact| contact.seq.0) {
             out.item(Item::Contact(contact::write(contact, names)));
         }
         for Remembered { contact, .. } in closed.iter() {
@@ -118,19 +118,19 @@ impl Snapshot {
         for key in ssh_keys.iter() {
             out.item(Item::SshKey(key.to_stored()));
         }
-        for session in by_id(sign_ins) {
+        for session in sorted_by_id(sign_ins) {
             out.item(Item::SignInSession(session.to_stored()));
         }
-        for password in by_id(passwords) {
+        for password in sorted_by_id(passwords) {
             out.item(Item::Password(password.to_stored()));
         }
-        for invitation in by_id(invitations) {
+        for invitation in sorted_by_id(invitations) {
             out.item(Item::Invitation(invitation.to_stored()));
         }
         for webhook in webhooks.values() {
             out.item(Item::Webhook(webhook.to_stored()));
         }
-        for voucher in by_id(vouchers) {
+        for voucher in sorted_by_id(vouchers) {
             out.item(Item::Voucher(voucher.to_stored()));
         }
         for known in given_back.values() {
@@ -143,13 +143,13 @@ impl Snapshot {
     }
 }
 
-fn by_number<T: Entity>(table: &Fork<T>, number: impl Fn(&T) -> u64) -> Vec<&T> {
+fn sorted_by_number<T: Entity>(table: &Fork<T>, number: impl Fn(&T) -> u64) -> Vec<&T> {
     let mut all: Vec<(u64, &T)> = table.iter().map(|entity| (number(entity), entity)).collect();
     all.sort_by_key(|(number, _)| *number);
     all.into_iter().map(|(_, entity)| entity).collect()
 }
 
-fn by_id<T: Entity>(table: &Fork<T>) -> Vec<&T> {
+fn sorted_by_id<T: Entity>(table: &Fork<T>) -> Vec<&T> {
     let mut all: Vec<&T> = table.iter().collect();
     all.sort_by_key(|entity| entity.key());
     all

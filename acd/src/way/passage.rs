@@ -13,7 +13,7 @@ use crate::contact::Origin;
 use crate::digest::Digest;
 use crate::ids::{AgentId, QueueId, SiteId};
 use crate::limits;
-use crate::record::{each_once, queues_on, sites_on};
+use crate::record::{deduplicated, queues_on, sites_on};
 use crate::time::{LogTime, Millis};
 
 /// A chunk of a contact's history.
@@ -44,22 +44,22 @@ impl Passage {
 
     /// Returns the distinct queues that the contact visited, in order.
     pub fn queues(&self) -> Vec<&QueueId> {
-        each_once(self.part().queues())
+        deduplicated(self.part().queues())
     }
 
     /// Returns the distinct agents who answered the contact, in order.
     pub fn agents(&self) -> Vec<&AgentId> {
-        each_once(self.part().agents())
+        deduplicated(self.part().agents())
     }
 
     /// Returns the distinct agents with a failed offer, in order.
     pub fn offered_in_vain(&self) -> Vec<&AgentId> {
-        each_once(self.part().offered_in_vain())
+        deduplicated(self.part().offered_in_vain())
     }
 
     /// Returns the distinct sites that count the contact.
     pub fn sites(&self) -> Vec<&SiteId> {
-        each_once([&self.origin.site].into_iter().chain(self.part().sites()))
+        deduplicated([&self.origin.site].into_iter().chain(self.part().sites()))
     }
 
     /// Returns the service level target that applied in `queue`.
@@ -92,9 +92,9 @@ impl Passages {
             None => (Vec::new(), Vec::new(), Vec::new()),
         };
         let part = passage.part();
-        remember(&mut queues, part.queues());
-        remember(&mut agents, part.agents());
-        remember(&mut sites, part.sites());
+        extend_unique(&mut queues, part.queues());
+        extend_unique(&mut agents, part.agents());
+        extend_unique(&mut sites, part.sites());
         let moments = passage.earlier.saturating_add(passage.moments.len() as u32);
         Self { moments, queues, agents, sites, carried: passage.leaves() }
     }
@@ -116,7 +116,10 @@ impl Passages {
 }
 
 /// Appends the ids not yet in `known`, up to the limit.
-fn remember<'a, T: Clone + PartialEq + 'a>(known: &mut Vec<T>, more: impl Iterator<Item = &'a T>) {
+fn extend_unique<'a, T: Clone + PartialEq + 'a>(
+    known: &mut Vec<T>,
+    more: impl Iterator<Item = &'a T>,
+) {
     for id in more {
         if known.len() < limits::PASSED_MAX && !known.contains(id) {
             known.push(id.clone());

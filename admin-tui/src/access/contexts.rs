@@ -63,7 +63,7 @@ pub(crate) struct Store {
 }
 
 impl Store {
-    pub(crate) fn in_folder(folder: PathBuf) -> Self {
+    pub(crate) fn in_dir(folder: PathBuf) -> Self {
         Self { file: folder.join("contexts.toml"), folder }
     }
 

@@ -17,9 +17,9 @@ use crate::values::parse_context;
 pub(crate) use contexts::{CONTEXTS_MAX, Context, Contexts, ENDPOINTS_MAX, Store};
 
 /// The environment variable that names the identity file.
-const IDENTITY: &str = "QUORUMCALL_IDENTITY";
+const IDENTITY_VARIABLE: &str = "QUORUMCALL_IDENTITY";
 /// The environment variable that names a context.
-const CONTEXT: &str = "QUORUMCALL_CONTEXT";
+const CONTEXT_VARIABLE: &str = "QUORUMCALL_CONTEXT";
 
 /// An identity and the nodes to connect to.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -76,7 +76,7 @@ impl Options {
     ///
     /// Fails if the context does not exist or the contexts file cannot be read.
     pub(crate) fn access(&self) -> Result<Access, Failure> {
-        self.access_in(&Environment::of_process())
+        self.access_in(&Environment::read_process_env())
     }
 
     pub(crate) fn access_in(&self, environment: &Environment) -> Result<Access, Failure> {
@@ -95,7 +95,7 @@ impl Options {
             (None, Some(name)) => Some(parse_context(name).map_err(|why| {
                 Failure::new(
                     ErrorCode::NotFound,
-                    tr!("{variable} names no context", variable = CONTEXT),
+                    tr!("{variable} names no context", variable = CONTEXT_VARIABLE),
                     language::text(&why).into_owned(),
                     tr!("`quorumcall context list` shows what there is"),
                 )
@@ -117,15 +117,15 @@ impl Options {
 }
 
 impl Environment {
-    pub(crate) fn of_process() -> Self {
+    pub(crate) fn read_process_env() -> Self {
         let variable = |name: &str| std::env::var_os(name).filter(|value| !value.is_empty());
         // As in the XDG Base Directory Specification, a relative path is ignored.
         let absolute =
             |value: OsString| Some(PathBuf::from(value)).filter(|path| path.is_absolute());
         let home = || Some(variable("HOME").and_then(absolute)?.join(".config"));
         Self {
-            identity: variable(IDENTITY).map(PathBuf::from),
-            context: variable(CONTEXT).map(|name| name.to_string_lossy().into_owned()),
+            identity: variable(IDENTITY_VARIABLE).map(PathBuf::from),
+            context: variable(CONTEXT_VARIABLE).map(|name| name.to_string_lossy().into_owned()),
             folder: variable("XDG_CONFIG_HOME").and_then(absolute).or_else(home),
         }
     }
@@ -140,14 +140,14 @@ impl Environment {
                 tr!("set one of them, or name the identity with --identity"),
             )
         })?;
-        Ok(Store::in_folder(folder.join("quorumcall")))
+        Ok(Store::in_dir(folder.join("quorumcall")))
     }
 
     /// Returns the environment variable that overrides the current context, if one is set.
-    pub(crate) fn goes_before(&self) -> Option<&'static str> {
+    pub(crate) fn overriding_variable(&self) -> Option<&'static str> {
         match (&self.identity, &self.context) {
-            (Some(_), _) => Some(IDENTITY),
-            (None, Some(_)) => Some(CONTEXT),
+            (Some(_), _) => Some(IDENTITY_VARIABLE),
+            (None, Some(_)) => Some(CONTEXT_VARIABLE),
             (None, None) => None,
         }
     }

@@ -147,7 +147,7 @@ impl CalendarEntry {
     pub(super) fn check(&self) -> Result<(), Rejection> {
         match &self.hours {
             OpeningHours::Instants(hours) => hours.to_config(self).map(drop),
-            OpeningHours::Local(hours) => match hours.contradiction() {
+            OpeningHours::Local(hours) => match hours.conflicting_day() {
                 Some(_) => {
                     Err(Rejection::InvalidConfig { what: tr!("no holiday is a special day") })
                 }
@@ -179,7 +179,7 @@ struct Fields {
 
 /// An inconsistent combination of `[[calendar]]` fields.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-enum Contradiction {
+enum CalendarConflict {
     #[error(
         "{}",
         tr!(
@@ -205,28 +205,28 @@ enum Contradiction {
 }
 
 impl TryFrom<Fields> for CalendarEntry {
-    type Error = Contradiction;
+    type Error = CalendarConflict;
 
-    fn try_from(fields: Fields) -> Result<Self, Contradiction> {
+    fn try_from(fields: Fields) -> Result<Self, CalendarConflict> {
         let Fields { id, name, covers_until, open, time_zone, holidays, weekly, special } = fields;
         let entry = || id.0.as_str().to_owned();
         let is_local =
             time_zone.is_some() || weekly.is_some() || !(holidays.is_empty() && special.is_empty());
         let hours = match (covers_until, is_local) {
-            (Some(_), true) => return Err(Contradiction::Both { id: entry() }),
-            (None, true) if !open.is_empty() => return Err(Contradiction::Both { id: entry() }),
-            (None, false) => return Err(Contradiction::NoHours { id: entry() }),
+            (Some(_), true) => return Err(CalendarConflict::Both { id: entry() }),
+            (None, true) if !open.is_empty() => return Err(CalendarConflict::Both { id: entry() }),
+            (None, false) => return Err(CalendarConflict::NoHours { id: entry() }),
             (Some(covers_until), false) => {
                 OpeningHours::Instants(InstantHours { covers_until, open })
             }
             (None, true) => {
-                let missing = |field| Contradiction::Missing { id: entry(), field };
+                let missing = |field| CalendarConflict::Missing { id: entry(), field };
                 let time_zone = time_zone.ok_or_else(|| missing("time_zone"))?;
                 // Without weekly hours the queue would never open.
                 let weekly = weekly.ok_or_else(|| missing("[calendar.weekly]"))?;
                 let hours = LocalHours { time_zone, weekly, holidays, special };
-                if let Some(day) = hours.contradiction() {
-                    return Err(Contradiction::TwoKinds { id: entry(), date: day.0 });
+                if let Some(day) = hours.conflicting_day() {
+                    return Err(CalendarConflict::TwoKinds { id: entry(), date: day.0 });
                 }
                 OpeningHours::Local(hours)
             }

@@ -3,7 +3,7 @@
 use acd::config::Calendar;
 use acd::rejection::Rejection;
 use acd::time::LogTime;
-use hours::Compiled;
+use hours::CompiledHours;
 
 use super::calendar::{CalendarEntry, OpeningHours};
 
@@ -16,7 +16,7 @@ pub fn compile(entry: &CalendarEntry, from: LogTime) -> Result<Calendar, Rejecti
         OpeningHours::Instants(hours) => return hours.to_config(entry),
         OpeningHours::Local(hours) => hours,
     };
-    let Compiled { open, covers_until } = hours::compile(hours, from)?;
+    let CompiledHours { open, covers_until } = hours::compile(hours, from)?;
     Calendar { id: entry.id.0.clone(), name: entry.name.0.clone(), open, covers_until }.normalise()
 }
 

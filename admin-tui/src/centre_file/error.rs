@@ -33,7 +33,7 @@ pub enum CentreFileError {
     },
     /// Two entries have the same id.
     #[error("{}", tr!("{entry} is there twice", entry))]
-    Twice { entry: String },
+    DuplicateId { entry: String },
     /// An entry refers to an object that is not in the file.
     #[error("{}", tr!("{entry} names the {kind} {id}, which is not in the file", entry, kind, id))]
     UnknownReference {
@@ -67,7 +67,7 @@ impl CentreFileError {
             Self::Toml { line, .. } => tr!("correct line {line}", line),
             Self::TooLarge { .. } => tr!("give the file of a contact centre").into(),
             Self::Refused { entry, .. } => tr!("correct the entry of {entry}", entry),
-            Self::Twice { entry } => tr!("keep one entry of {entry}", entry),
+            Self::DuplicateId { entry } => tr!("keep one entry of {entry}", entry),
             Self::UnknownReference { kind, id, .. } => {
                 tr!("add a [[{kind}]] with id = \"{id}\", or name one that is there", kind, id)
             }

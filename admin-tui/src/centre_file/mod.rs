@@ -46,17 +46,17 @@ pub use hours::{
 };
 pub(crate) use parts::{limited, next_command};
 pub use places::{
-    IslandAfter, KeepEntry, NumbersEntry, ReturnAfter, SettingsEntry, SiteEntry, SkillEntry,
+    IslandAfter, NumbersEntry, RetentionEntry, ReturnAfter, SettingsEntry, SiteEntry, SkillEntry,
 };
-pub(crate) use plan::{queues_named, without_queues};
+pub(crate) use plan::{referenced_queues, without_queue_references};
 pub use queue::{
-    CallbacksEntry, CardEntry, HeadStartEntry, OverflowEntry, PriorityKey, QueueEntry,
-    RecordingEntry, SitePolicyEntry, StepEntry, TargetEntry,
+    CallbacksEntry, HeadStartEntry, OverflowEntry, PriorityKey, QueueEntry, RecordingEntry,
+    ScreenPopEntry, SitePolicyEntry, StepEntry, TargetEntry,
 };
-pub use roster::{AgentEntry, OnlyEntry, PhoneEntry, PrincipalEntry};
+pub use roster::{AgentEntry, PhoneEntry, PrincipalEntry, ScopeEntry};
 pub use sign_in::SignInEntry;
 pub use text::{Instant, Named, Parsed, Text, Word};
-pub(crate) use written::{Written, written_agent, written_queue};
+pub(crate) use written::{Written, agent_file_form, queue_file_form};
 
 /// A contact centre, as written in a file.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -104,7 +104,7 @@ impl CentreFile {
     }
 
     /// Returns whether the file defines no objects other than settings.
-    pub fn names_nothing(&self) -> bool {
+    pub fn has_no_objects(&self) -> bool {
         let Self {
             settings: _,
             sites,

@@ -76,7 +76,7 @@ fn next_part(
     (command.into(), left)
 }
 
-type Next = (C, Object);
+type NextCommand = (C, Object);
 
 /// Returns the next step for a calendar. Putting hours may clear their rules, so the rules come
 /// last.
@@ -84,7 +84,7 @@ fn calendar(
     there: Option<&WholeCalendar>,
     wanted: &WholeCalendar,
     expected: Option<Revision>,
-) -> Next {
+) -> NextCommand {
     let WholeCalendar { config, rules, options } = wanted.clone();
     let of = Some(config.id.clone());
     match there {
@@ -102,7 +102,11 @@ fn calendar(
     }
 }
 
-fn queue(there: Option<&WholeQueue>, wanted: &WholeQueue, expected: Option<Revision>) -> Next {
+fn queue(
+    there: Option<&WholeQueue>,
+    wanted: &WholeQueue,
+    expected: Option<Revision>,
+) -> NextCommand {
     let WholeQueue { config, callbacks, recording, card, options: _ } = wanted.clone();
     let Some(there) = there.cloned() else {
         return (C::PutQueue { config: config.clone(), expected }, WholeQueue::from(config).into());
@@ -122,7 +126,11 @@ fn queue(there: Option<&WholeQueue>, wanted: &WholeQueue, expected: Option<Revis
     }
 }
 
-fn agent(there: Option<&WholeAgent>, wanted: &WholeAgent, expected: Option<Revision>) -> Next {
+fn agent(
+    there: Option<&WholeAgent>,
+    wanted: &WholeAgent,
+    expected: Option<Revision>,
+) -> NextCommand {
     let WholeAgent { config, phone, teams, options: _ } = wanted.clone();
     let Some(there) = there.cloned() else {
         return (C::PutAgent { config: config.clone(), expected }, WholeAgent::from(config).into());
@@ -145,7 +153,7 @@ fn principal(
     there: Option<&WholePrincipal>,
     wanted: &WholePrincipal,
     expected: Option<Revision>,
-) -> Next {
+) -> NextCommand {
     let WholePrincipal { id, roles, site, scope, options } = wanted.clone();
     let (held, limit) =
         there.map_or_else(Default::default, |there| (there.roles, there.scope.clone()));
@@ -164,7 +172,7 @@ fn settings(
     there: Option<&WholeSettings>,
     wanted: &WholeSettings,
     expected: Option<Revision>,
-) -> Next {
+) -> NextCommand {
     let WholeSettings { config, days, keep, provider, customer_attributes, options: _ } =
         wanted.clone();
     let there = there.cloned().unwrap_or_default();

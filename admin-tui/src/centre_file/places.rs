@@ -219,7 +219,7 @@ pub struct SettingsEntry {
     pub time_zone: Option<Zone>,
     /// The retention of records.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub keep: Option<KeepEntry>,
+    pub keep: Option<RetentionEntry>,
     /// The sorted start times of reporting days, as an alternative to `time_zone`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub day_starts: Vec<Instant>,
@@ -238,7 +238,7 @@ pub struct SettingsEntry {
 /// Omitted kinds are kept indefinitely.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct KeepEntry {
+pub struct RetentionEntry {
     /// Contact records.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub contacts: Option<Duration>,
@@ -250,7 +250,7 @@ pub struct KeepEntry {
     pub counters: Option<Duration>,
 }
 
-impl KeepEntry {
+impl RetentionEntry {
     fn from_config(config: Retention) -> Option<Self> {
         let Retention { contacts, audit, counters } = config;
         let [contacts, audit, counters] =
@@ -295,7 +295,7 @@ impl SettingsEntry {
             calendar_alarm_before: Some(Duration(*calendar_alarm_before)),
             time_zone: None,
             day_starts: day_starts.iter().copied().map(Instant).collect(),
-            keep: KeepEntry::from_config(*keep),
+            keep: RetentionEntry::from_config(*keep),
             customer_attributes: customer_attributes.iter().cloned().map(Text).collect(),
             numbers: numbers.as_ref().map(NumbersEntry::from_config),
             sign_in: provider.as_ref().map(SignInEntry::from_config),

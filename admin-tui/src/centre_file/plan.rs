@@ -17,13 +17,14 @@ use super::{CentreFile, CentreFileError, Parsed, Text};
 
 /// Validates everything that is independent of the current time.
 pub(super) fn check_file(file: &CentreFile) -> Result<(), CentreFileError> {
-    Checked::of(file).map(drop)
+    ValidatedObjects::of(file).map(drop)
 }
 
 /// Returns a file's objects at `now`, in this order: sites, skills, calendars, queues, agents,
 /// reason and disposition codes, principals, settings.
 pub(super) fn objects(file: &CentreFile, now: LogTime) -> Result<Vec<Object>, CentreFileError> {
-    let Checked { sites, queues, agents, choices, principals } = Checked::of(file)?;
+    let ValidatedObjects { sites, queues, agents, choices, principals } =
+        ValidatedObjects::of(file)?;
     let mut out: Vec<Object> = sites.into_iter().map(Object::from).collect();
     out.extend(file.skills.iter().map(|skill| skill.to_whole().into()));
     for calendar in &file.calendars {
@@ -40,7 +41,7 @@ pub(super) fn objects(file: &CentreFile, now: LogTime) -> Result<Vec<Object>, Ce
 }
 
 /// The time-independent objects of a validated file.
-struct Checked {
+struct ValidatedObjects {
     sites: Vec<WholeSite>,
     queues: Vec<WholeQueue>,
     agents: Vec<WholeAgent>,
@@ -48,9 +49,9 @@ struct Checked {
     principals: Vec<WholePrincipal>,
 }
 
-impl Checked {
+impl ValidatedObjects {
     fn of(file: &CentreFile) -> Result<Self, CentreFileError> {
-        let known = Known::of(file)?;
+        let known = DefinedIds::of(file)?;
         let mut sites = Vec::with_capacity(file.sites.len());
         for site in &file.sites {
             sites.push(site.to_whole().map_err(refused("site", &site.id))?);
@@ -124,12 +125,12 @@ fn queues_in_order(queues: Vec<WholeQueue>) -> Vec<WholeQueue> {
     let mut out = Vec::with_capacity(queues.len());
     let mut incomplete = Vec::new();
     for queue in queues {
-        let complete = queues_named(&queue.config).all(|queue| made.contains(queue));
+        let complete = referenced_queues(&queue.config).all(|queue| made.contains(queue));
         made.insert(queue.config.id.clone());
         if complete {
             out.push(queue);
         } else {
-            out.push(without_queues(queue.clone()));
+            out.push(without_queue_references(queue.clone()));
             incomplete.push(queue);
         }
     }
@@ -138,7 +139,7 @@ fn queues_in_order(queues: Vec<WholeQueue>) -> Vec<WholeQueue> {
 }
 
 /// Returns the queues that `config` refers to.
-pub(crate) fn queues_named(config: &QueueConfig) -> impl Iterator<Item = &QueueId> {
+pub(crate) fn referenced_queues(config: &QueueConfig) -> impl Iterator<Item = &QueueId> {
     let overflows = [&config.overflow, &config.closed].into_iter().filter_map(|to| match to {
         Overflow::Queue(queue) => Some(queue),
         Overflow::Reject | Overflow::Callback => None,
@@ -147,7 +148,7 @@ pub(crate) fn queues_named(config: &QueueConfig) -> impl Iterator<Item = &QueueI
 }
 
 /// Removes a queue's references to other queues.
-pub(crate) fn without_queues(mut queue: WholeQueue) -> WholeQueue {
+pub(crate) fn without_queue_references(mut queue: WholeQueue) -> WholeQueue {
     let config = &mut queue.config;
     for step in &mut config.steps {
         step.extra_queues.clear();
@@ -161,14 +162,14 @@ pub(crate) fn without_queues(mut queue: WholeQueue) -> WholeQueue {
 }
 
 /// The ids defined in a file.
-struct Known<'a> {
+struct DefinedIds<'a> {
     sites: BTreeSet<&'a str>,
     skills: BTreeSet<&'a str>,
     calendars: BTreeSet<&'a str>,
     queues: BTreeSet<&'a str>,
 }
 
-impl<'a> Known<'a> {
+impl<'a> DefinedIds<'a> {
     fn of(file: &'a CentreFile) -> Result<Self, CentreFileError> {
         ids("agent", file.agents.iter().map(|entry| &entry.id))?;
         ids("break", file.breaks.iter().map(|entry| &entry.id))?;
@@ -192,7 +193,7 @@ impl<'a> Known<'a> {
                 check(from, "skill", &self.skills, requirement.skill.as_str())?;
             }
         }
-        for queue in queues_named(config) {
+        for queue in referenced_queues(config) {
             check(from, "queue", &self.queues, queue.as_str())?;
         }
         if let SitePolicy::Shares(shares) = &config.site_policy {
@@ -245,7 +246,7 @@ fn ids<'a, T: Parsed + 'a>(
     let mut found = BTreeSet::new();
     for id in all.map(|id| id.0.text()) {
         if !found.insert(id) {
-            return Err(CentreFileError::Twice { entry: format!("{kind} {id}") });
+            return Err(CentreFileError::DuplicateId { entry: format!("{kind} {id}") });
         }
     }
     Ok(found)

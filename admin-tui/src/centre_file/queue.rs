@@ -23,7 +23,7 @@ use super::duration::Duration;
 use super::text::{Named, Text};
 
 /// The default timeout of a CRM lookup.
-const LOOKUP_WITHIN: Millis = Millis(300);
+const DEFAULT_LOOKUP_TIMEOUT: Millis = Millis(300);
 
 /// A queue. Omitted values default to those of [`QueueConfig::new`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -78,7 +78,7 @@ pub struct QueueEntry {
     pub card_url: Option<String>,
     /// How the CRM page is shown to agents.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub card: Option<CardEntry>,
+    pub card: Option<ScreenPopEntry>,
     /// The URL at which to look up the customer before the contact is enqueued.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lookup_url: Option<String>,
@@ -115,7 +115,7 @@ pub struct QueueEntry {
 /// How a screen pop is shown: `"window"`, `"frame"` or `"link"`.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum CardEntry {
+pub enum ScreenPopEntry {
     /// In a dedicated window.
     Window,
     /// In a frame in the agent workspace.
@@ -157,7 +157,7 @@ impl QueueEntry {
             (None, None) => None,
             (Some(url), card) => {
                 let (framed, by_hand) =
-                    (card == Some(CardEntry::Frame), card == Some(CardEntry::Link));
+                    (card == Some(ScreenPopEntry::Frame), card == Some(ScreenPopEntry::Link));
                 Some(CardPage { url: CardUrl::new(url)?, framed, by_hand })
             }
         };
@@ -168,7 +168,7 @@ impl QueueEntry {
             }
             None => None,
             Some(url) => {
-                let within = self.lookup_within.map_or(LOOKUP_WITHIN, |within| within.0);
+                let within = self.lookup_within.map_or(DEFAULT_LOOKUP_TIMEOUT, |within| within.0);
                 let addresses = self.lookup_addresses.clone();
                 Some(LookUp { url: WebUrl::new(url)?, within, addresses })
             }
@@ -406,9 +406,9 @@ impl QueueEntry {
             }),
             card_url: page.as_ref().map(|page| page.url.as_str().to_owned()),
             card: page.as_ref().map(|page| match (page.framed, page.by_hand) {
-                (true, _) => CardEntry::Frame,
-                (false, true) => CardEntry::Link,
-                (false, false) => CardEntry::Window,
+                (true, _) => ScreenPopEntry::Frame,
+                (false, true) => ScreenPopEntry::Link,
+                (false, false) => ScreenPopEntry::Window,
             }),
             lookup_url: look_up.as_ref().map(|look_up| look_up.url.as_str().to_owned()),
             lookup_within: look_up.as_ref().map(|look_up| Duration(look_up.within)),

@@ -67,7 +67,7 @@ pub struct PhoneEntry {
 
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct PhoneAt {
+struct PhoneWithSite {
     name: Text<PhoneName>,
     site: Text<SiteId>,
 }
@@ -76,7 +76,7 @@ impl Serialize for PhoneEntry {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let name = self.name.clone();
         match self.site.clone() {
-            Some(site) => PhoneAt { name, site }.serialize(serializer),
+            Some(site) => PhoneWithSite { name, site }.serialize(serializer),
             None => name.serialize(serializer),
         }
     }
@@ -84,9 +84,9 @@ impl Serialize for PhoneEntry {
 
 impl<'de> Deserialize<'de> for PhoneEntry {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        struct Either;
+        struct PhoneEntryVisitor;
 
-        impl<'de> Visitor<'de> for Either {
+        impl<'de> Visitor<'de> for PhoneEntryVisitor {
             type Value = PhoneEntry;
 
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -99,12 +99,13 @@ impl<'de> Deserialize<'de> for PhoneEntry {
             }
 
             fn visit_map<A: MapAccess<'de>>(self, map: A) -> Result<PhoneEntry, A::Error> {
-                let PhoneAt { name, site } = PhoneAt::deserialize(MapAccessDeserializer::new(map))?;
+                let PhoneWithSite { name, site } =
+                    PhoneWithSite::deserialize(MapAccessDeserializer::new(map))?;
                 Ok(PhoneEntry { name, site: Some(site) })
             }
         }
 
-        deserializer.deserialize_any(Either)
+        deserializer.deserialize_any(PhoneEntryVisitor)
     }
 }
 
@@ -211,14 +212,14 @@ pub struct PrincipalEntry {
     pub site: Option<Text<SiteId>>,
     /// The scope that the principal may view and manage. `None` means the whole centre.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub only: Option<OnlyEntry>,
+    pub only: Option<ScopeEntry>,
 }
 
 /// A scope, such as `{ teams = ["evening"], queues = ["billing"], sites = ["lviv"] }`. It covers
 /// the union of its entries.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct OnlyEntry {
+pub struct ScopeEntry {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub teams: Vec<Text<TeamId>>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -227,7 +228,7 @@ pub struct OnlyEntry {
     pub sites: Vec<Text<SiteId>>,
 }
 
-impl OnlyEntry {
+impl ScopeEntry {
     pub(super) fn from_config(scope: &Scope) -> Self {
         let Scope { teams, queues, sites } = scope;
         Self {
@@ -261,7 +262,7 @@ impl PrincipalEntry {
             id: Text(id.clone()),
             roles: roles.iter().map(Named).collect(),
             site: site.clone().map(Text),
-            only: (!scope.is_everything()).then(|| OnlyEntry::from_config(scope)),
+            only: (!scope.is_everything()).then(|| ScopeEntry::from_config(scope)),
         }
     }
 
@@ -271,7 +272,10 @@ impl PrincipalEntry {
             id: self.id.0.clone(),
             roles: self.roles.iter().fold(Roles::NONE, |set, role| set.with(role.0)),
             site: self.site.as_ref().map(|site| site.0.clone()),
-            scope: self.only.as_ref().map_or_else(|| Ok(Scope::default()), OnlyEntry::to_config)?,
+            scope: self
+                .only
+                .as_ref()
+                .map_or_else(|| Ok(Scope::default()), ScopeEntry::to_config)?,
             options: PrincipalOptions::default(),
         })
     }

@@ -9,15 +9,15 @@ use acd::text::Label;
 use language::tr;
 use serde::{Deserialize, Serialize};
 
-use super::OnlyEntry;
+use super::ScopeEntry;
 use super::text::{Named, Text};
 
 /// The default username claim.
-const PERSON: &str = "preferred_username";
+const DEFAULT_USERNAME_CLAIM: &str = "preferred_username";
 /// The default groups claim.
-const GROUPS: &str = "groups";
+const DEFAULT_GROUPS_CLAIM: &str = "groups";
 /// The default scope, which most providers require for both claims.
-const SCOPE: &str = "profile";
+const DEFAULT_SCOPE: &str = "profile";
 
 /// An OpenID provider.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -46,7 +46,7 @@ pub struct SignInEntry {
     pub roles: BTreeMap<Text<Label>, Vec<Named<Role>>>,
     /// The scope that limits each group's roles.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub only: BTreeMap<Text<Label>, OnlyEntry>,
+    pub only: BTreeMap<Text<Label>, ScopeEntry>,
 }
 
 impl SignInEntry {
@@ -55,7 +55,7 @@ impl SignInEntry {
         let Provider { name, issuer, client, scopes, person, domain, groups, roles } = config;
         let of = |of: &GroupRoles| (Text(of.group.clone()), of.roles.iter().map(Named).collect());
         let only = |of: &GroupRoles| {
-            Some((Text(of.group.clone()), OnlyEntry::from_config(of.scope.as_ref()?)))
+            Some((Text(of.group.clone()), ScopeEntry::from_config(of.scope.as_ref()?)))
         };
         Self {
             name: Text(name.clone()),
@@ -83,21 +83,21 @@ impl SignInEntry {
             Ok(GroupRoles {
                 group: group.0.clone(),
                 roles: roles.iter().fold(Roles::NONE, |set, role| set.with(role.0)),
-                scope: self.only.get(group).map(OnlyEntry::to_config).transpose()?,
+                scope: self.only.get(group).map(ScopeEntry::to_config).transpose()?,
             })
         };
         let scopes = match &self.scopes {
             Some(scopes) => scopes.iter().map(|scope| scope.0.clone()).collect(),
-            None => vec![Label::new(SCOPE)?],
+            None => vec![Label::new(DEFAULT_SCOPE)?],
         };
         Provider {
             name: self.name.0.clone(),
             issuer: self.issuer.0.clone(),
             client: self.client.0.clone(),
             scopes,
-            person: or(&self.person, PERSON)?,
+            person: or(&self.person, DEFAULT_USERNAME_CLAIM)?,
             domain: self.domain.as_ref().map(|domain| domain.0.clone()),
-            groups: or(&self.groups, GROUPS)?,
+            groups: or(&self.groups, DEFAULT_GROUPS_CLAIM)?,
             roles: self.roles.iter().map(of).collect::<Result<_, Rejection>>()?,
         }
         .normalise()
@@ -113,7 +113,10 @@ mod tests {
         let text = "name = \"Example ID\"\nissuer = \"https://id.example\"\nclient = \"desk\"\n";
         let short: SignInEntry = toml::from_str(text).expect("an entry");
         let config = short.to_config().expect("good");
-        assert_eq!((config.person.as_str(), config.groups.as_str()), (PERSON, GROUPS));
+        assert_eq!(
+            (config.person.as_str(), config.groups.as_str()),
+            (DEFAULT_USERNAME_CLAIM, DEFAULT_GROUPS_CLAIM)
+        );
         let more = format!("{text}domain = \"example.com\"\n[roles]\nleads = [\"supervisor\"]\n");
         let long: SignInEntry = toml::from_str(&more).expect("an entry");
         let config = long.to_config().expect("good");

@@ -497,7 +497,7 @@ fn all_duration_fields_are_listed_for_json() {
         for field in fields_of(table) {
             let refused = error(&format!("{table}\n{field} = \"none\"\n")).to_string();
             if refused.contains("is no duration") {
-                assert!(written::DURATIONS.contains(&&*field), "{table}: {field}");
+                assert!(written::DURATION_FIELDS.contains(&&*field), "{table}: {field}");
             }
         }
     }

@@ -18,11 +18,11 @@ use super::{
 
 /// Tables whose entries are independent and so treated as separate fields. Any other table is a
 /// single value.
-const TABLES_OF_FIELDS: [&str; 7] =
+const FLATTENED_TABLES: [&str; 7] =
     ["capacity", "head_starts", "interruptible_by", "names", "queues", "skills", "target"];
 
 /// Fields that hold a duration, or a table of them.
-pub(super) const DURATIONS: [&str; 14] = [
+pub(super) const DURATION_FIELDS: [&str; 14] = [
     "after",
     "connect_timeout",
     "cool_down",
@@ -58,7 +58,7 @@ impl Written {
         let mut fields = Vec::new();
         for (name, value) in &self.0 {
             match value {
-                Value::Table(table) if TABLES_OF_FIELDS.contains(&&**name) => {
+                Value::Table(table) if FLATTENED_TABLES.contains(&&**name) => {
                     flatten(&mut fields, name, table);
                 }
                 Value::Array(steps) if name == "step" => {
@@ -123,7 +123,7 @@ impl Entry {
 }
 
 /// Returns a queue in file form, without the settings that its status does not include.
-pub(crate) fn written_queue(
+pub(crate) fn queue_file_form(
     config: stored::QueueConfig,
     options: Option<stored::QueueOptions>,
 ) -> Result<Written, Rejection> {
@@ -135,7 +135,7 @@ pub(crate) fn written_queue(
 }
 
 /// Returns an agent in file form, without phone and teams.
-pub(crate) fn written_agent(
+pub(crate) fn agent_file_form(
     config: stored::AgentConfig,
     options: Option<stored::AgentOptions>,
 ) -> Result<Written, Rejection> {
@@ -162,7 +162,7 @@ fn in_milliseconds(value: &Value) -> Result<serde_json::Value, serde_json::Error
         Value::Table(table) => {
             let mut fields = serde_json::Map::new();
             for (name, value) in table {
-                if DURATIONS.contains(&&**name) {
+                if DURATION_FIELDS.contains(&&**name) {
                     fields.insert(format!("{name}_ms"), milliseconds(value)?);
                 } else {
                     fields.insert(name.clone(), in_milliseconds(value)?);

@@ -15,14 +15,14 @@ use super::consent::{reason, unasked};
 use super::flow::Sent;
 use super::length::{Length, length};
 use super::status::Status;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, Failure};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Printed, duration, print};
+use crate::output::{Printable, duration, print};
 use crate::terminal::Terminal;
 use crate::values::parse_reason;
 
-pub(crate) use list::{UNSERVED, unserved_words};
+pub(crate) use list::{UNSERVED_PREFIX, unserved_message};
 
 /// What to do with alarms.
 #[derive(Debug, Subcommand)]
@@ -89,7 +89,7 @@ impl AlarmVerb {
         let steered = match self {
             Self::List(read) => return list::list(options, *read),
             Self::Acknowledge(AcknowledgeArgs { alarm, note }) => {
-                let note = note_of(note.as_ref(), terminal)?;
+                let note = resolve_note(note.as_ref(), terminal)?;
                 let command = DutyCommand::AcknowledgeAlarm { alarm: alarm.clone() };
                 steer(options, alarm, command, note.as_ref(), "acknowledged")
             }
@@ -115,7 +115,10 @@ impl AlarmVerb {
 
 /// Returns the handover note, prompting an interactive user if none was given. An empty answer
 /// keeps any existing note.
-fn note_of(given: Option<&Label>, terminal: &mut dyn Terminal) -> Result<Option<Label>, Failure> {
+fn resolve_note(
+    given: Option<&Label>,
+    terminal: &mut dyn Terminal,
+) -> Result<Option<Label>, Failure> {
     if given.is_some() {
         return Ok(given.cloned());
     }
@@ -145,11 +148,11 @@ fn steer(
     reason: Option<&Label>,
     done: &'static str,
 ) -> Result<String, Failure> {
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     let sent = Sent::command(&conversation, &command.into(), reason)?;
     let whether = tr!("whether {alarm} is {done}", alarm, done = fixed(done));
     sent.committed(&whether, "quorumcall alarm list")?;
-    print(&Steered { id: alarm.to_string(), done }, options.output)
+    print(&AlarmChangeResult { id: alarm.to_string(), done }, options.output)
 }
 
 /// Formats who acknowledged an alarm and, if known, how long ago.
@@ -163,13 +166,13 @@ pub(crate) fn holder(who: &str, since_ms: Option<u64>, now_ms: u64) -> String {
 }
 
 #[derive(Debug, Serialize)]
-struct Steered {
+struct AlarmChangeResult {
     id: String,
     /// `acknowledged`, `shelved` or `unshelved`.
     done: &'static str,
 }
 
-impl Printed for Steered {
+impl Printable for AlarmChangeResult {
     fn table(&self) -> String {
         tr!("{alarm} is {done}", alarm = self.id, done = fixed(self.done)) + "\n"
     }

@@ -25,11 +25,11 @@ pub use self::undo::AuditUndoArgs;
 pub use self::verify::AuditVerifyArgs;
 use super::command_line::{line_of, name_of, shell_line};
 use super::effect::Effect;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::{
-    Freshness, Printed, Table, duration, incomplete, left, plain, print, time, whole,
+    Freshness, Printable, Table, duration, incomplete, left, plain, print, time, whole,
 };
 use crate::reconcile::{Field, fields_changed};
 use crate::terminal::Terminal;
@@ -115,7 +115,7 @@ impl AuditVerb {
             Self::Verify(args) => return verify::run(options, args),
             Self::Undo(args) => return undo::run(options, args, terminal),
         };
-        let conversation = Conversation::open(options)?;
+        let conversation = ClusterConnection::open(options)?;
         let from_ms = ago(&conversation, *since, *read)?;
         let principal = principal.as_ref().map(PrincipalId::to_string);
         let asked = |act: &Act| match request {
@@ -130,7 +130,7 @@ impl AuditVerb {
 /// Returns the `last` most recent audit entries since `from_ms` (default: one day ago), newest
 /// first.
 pub(crate) fn trail(
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     from_ms: Option<u64>,
     last: usize,
 ) -> Result<Vec<Act>, Failure> {
@@ -148,9 +148,9 @@ pub(crate) fn trail(
 ///
 /// For sites, a change to another site is the fallback, because draining one site affects the
 /// others.
-pub(super) fn name_who(
+pub(super) fn attribute_stale_plan(
     failure: &mut Failure,
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     command: &Command,
     since_ms: u64,
 ) {
@@ -177,8 +177,8 @@ pub(super) fn name_who(
 
 /// Returns the audit entries of one log entry, and whether some may be missing. The list is empty
 /// if they have been deleted.
-pub(super) fn acts_of(
-    conversation: &Conversation,
+pub(super) fn audit_entries_at(
+    conversation: &ClusterConnection,
     index: u64,
 ) -> Result<(Vec<Act>, bool), Failure> {
     let incomplete = Cell::new(false);
@@ -190,7 +190,7 @@ pub(super) fn acts_of(
         Ok::<_, Failure>(page)
     };
     let now_ms = ago(conversation, 0, ReadArgs { linearizable: true })?;
-    let at_ms = time_of(index, now_ms, |from_ms| {
+    let at_ms = find_entry_time(index, now_ms, |from_ms| {
         let first = page(from_ms, None, 1)?.entries.into_iter().next();
         Ok(first.map(|entry| entry.index))
     })?;
@@ -203,7 +203,7 @@ pub(super) fn acts_of(
 /// reading years of audit log.
 ///
 /// `first_since` returns the log index of the first audit entry at or after a given time.
-fn time_of(
+fn find_entry_time(
     index: u64,
     now_ms: u64,
     first_since: impl Fn(u64) -> Result<Option<u64>, Failure>,
@@ -220,7 +220,7 @@ fn time_of(
 }
 
 /// Returns the cluster's time minus `since_ms`.
-fn ago(conversation: &Conversation, since_ms: u64, read: ReadArgs) -> Result<u64, Failure> {
+fn ago(conversation: &ClusterConnection, since_ms: u64, read: ReadArgs) -> Result<u64, Failure> {
     let cluster = conversation.read(api::GetClusterRequest { linearizable: read.linearizable })?;
     let now_ms = cluster.freshness.map_or(0, |freshness| freshness.now_ms);
     Ok(now_ms.saturating_sub(since_ms))
@@ -230,7 +230,7 @@ impl Trail {
     /// Reads the `last` most recent matching entries since `from_ms`, optionally for one principal,
     /// oldest first.
     fn read(
-        conversation: &Conversation,
+        conversation: &ClusterConnection,
         (from_ms, principal): (u64, Option<String>),
         is_wanted: impl Fn(&Act) -> bool,
         last: usize,
@@ -464,7 +464,7 @@ impl Shortened {
     }
 }
 
-impl Printed for Trail {
+impl Printable for Trail {
     fn table(&self) -> String {
         let mut table = Table::new([
             left("TIME"),
@@ -473,8 +473,8 @@ impl Printed for Trail {
             left("OUTCOME"),
             left("REASON"),
             whole("UNDO"),
-            whole("CAME BY").of_lists(),
-            whole("CHANGES").of_lists(),
+            whole("CAME BY").wrappable(),
+            whole("CHANGES").wrappable(),
         ]);
         for act in &self.acts {
             let outcome = match &act.refused {
@@ -529,7 +529,7 @@ mod tests {
         // Some entries share a millisecond.
         let acts: Vec<(u64, u64)> = (0..1_000).map(|n| (5_000 + n / 3 * 70, 10 + 2 * n)).collect();
         for (at, index) in &acts {
-            let found = time_of(*index, 100_000, |from| {
+            let found = find_entry_time(*index, 100_000, |from| {
                 let first = acts.iter().find(|(at, _)| *at >= from);
                 Ok(first.map(|(_, index)| *index))
             });

@@ -124,7 +124,7 @@ fn instant(at: LogTime) -> Option<jiff::Timestamp> {
 /// Describes a command's target for the audit log: its id plus distinguishing details.
 fn object(command: &Command) -> String {
     match command {
-        Command::Cluster(command) => object_of_cluster(command),
+        Command::Cluster(command) => cluster_command_object(command),
         Command::Contact(K::Move { contact, to }) => {
             tr!("{contact} to {queue}", contact, queue = to)
         }
@@ -196,7 +196,7 @@ fn object(command: &Command) -> String {
     }
 }
 
-fn object_of_cluster(command: &L) -> String {
+fn cluster_command_object(command: &L) -> String {
     match command {
         L::Init { cluster, .. } => cluster.to_string(),
         L::SetTime { to } => time(to.0),
@@ -256,7 +256,7 @@ fn line(command: &Command) -> Option<CommandLine> {
         },
         Command::Contact(K::Move { to, .. }) => plain.option("to", to),
         Command::Agent(A::SetNotReady { reason, .. }) => plain.option("for-reason", reason),
-        Command::Site(command) => line_of_site(plain, command)?,
+        Command::Site(command) => site_command_line(plain, command)?,
         Command::Config(C::CloseQueue { until, flush, .. }) => {
             plain.option("until", instant(*until)?).flag("flush", *flush)
         }
@@ -274,9 +274,9 @@ fn line(command: &Command) -> Option<CommandLine> {
         Command::Identity(I::Revoke { serial: Some(serial), .. }) => {
             plain.option("serial", format!("{serial:032x}"))
         }
-        Command::Drill(DrillCommand::Start { plan, .. }) => line_of_drill(plan),
+        Command::Drill(DrillCommand::Start { plan, .. }) => drill_command_line(plan),
         Command::Drill(DrillCommand::Isolate { plan, .. }) => {
-            line_of_drill(plan).flag("island", true)
+            drill_command_line(plan).flag("island", true)
         }
         Command::Drill(DrillCommand::Abort { drill, .. }) => plain.subject(drill),
         Command::Duty(D::ShelveAlarm { duration: ms, .. }) => plain.option("for", Duration(*ms)),
@@ -284,7 +284,7 @@ fn line(command: &Command) -> Option<CommandLine> {
     })
 }
 
-fn line_of_site(plain: CommandLine, command: &S) -> Option<CommandLine> {
+fn site_command_line(plain: CommandLine, command: &S) -> Option<CommandLine> {
     Some(match command {
         S::RevokeToken { token } => plain.subject(token.0),
         S::SetNodeRole { node, role: NodeRole::Voter, .. } => {
@@ -309,7 +309,7 @@ fn line_of_site(plain: CommandLine, command: &S) -> Option<CommandLine> {
     })
 }
 
-fn line_of_drill(plan: &DrillPlan) -> CommandLine {
+fn drill_command_line(plan: &DrillPlan) -> CommandLine {
     let Scenario::SiteLoss { site } = &plan.scenario;
     let StopRule { longest_wait, service_level } = plan.stop;
     let wait = longest_wait.map(|wait| format!("longest-wait={}", span(wait)));

@@ -34,7 +34,7 @@ pub(crate) enum Ask {
         deed: &'static str,
     },
     /// The operator must type these words; "yes" is not enough.
-    Words {
+    Phrase {
         words: String,
         question: String,
     },
@@ -81,7 +81,7 @@ impl Consent {
                 let question = tr!("Write {name} to {deed}:", name, deed);
                 terminal.ask(text, &question).map(|answer| answer == *name)
             }
-            Ask::Words { words, question } => {
+            Ask::Phrase { words, question } => {
                 terminal.ask(text, question).map(|answer| answer == *words)
             }
             Ask::YesOrNo(question) => terminal.confirm(text, question),
@@ -94,7 +94,7 @@ impl Consent {
     }
 
     /// Prints a plan that `--yes` confirmed, if the output is human-readable.
-    pub(super) fn print_unasked(
+    pub(super) fn print_preconfirmed(
         &self,
         text: &str,
         options: &Options,

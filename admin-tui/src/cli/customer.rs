@@ -17,13 +17,13 @@ use serde::Serialize;
 
 pub use self::erase::CustomerEraseArgs;
 pub use self::erased::CustomerErasedArgs;
-use super::contact::{Live, fact_lines};
+use super::contact::{Live, add_multiline_fact};
 use super::effect::Effect;
 use super::report::{Clock, Records};
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, Failure};
 use crate::options::{Options, Output, ReadArgs};
-use crate::output::{Facts, Printed, json, print};
+use crate::output::{Facts, Printable, json, print};
 use crate::terminal::Terminal;
 use crate::values::parse_customer;
 
@@ -31,9 +31,9 @@ use crate::values::parse_customer;
 /// numbers.
 const DIGITS: RangeInclusive<usize> = 7..=15;
 /// The maximum number of contacts searched for similar numbers.
-const ALIKE_MAX: usize = 1_000;
+const SIMILAR_SEARCH_MAX: usize = 1_000;
 /// How far back to search for similar numbers.
-const ALIKE_WITHIN: Millis = Millis::days(30);
+const SIMILAR_SEARCH_WINDOW: Millis = Millis::days(30);
 
 /// What to do with what is known of a customer.
 #[derive(Debug, Subcommand)]
@@ -94,7 +94,7 @@ impl CustomerVerb {
     ) -> Result<Answer, Failure> {
         let text = match self {
             Self::Show(CustomerShowArgs { customer, last, read }) => {
-                let conversation = Conversation::open(options)?;
+                let conversation = ClusterConnection::open(options)?;
                 let request = api::ListRecordsRequest {
                     linearizable: read.linearizable,
                     customer: Some(customer.clone()),
@@ -102,13 +102,13 @@ impl CustomerVerb {
                 };
                 // Machine-readable output uses exact matches only.
                 let is_for_people = options.output == Output::Table;
-                let list = if is_for_people { Records::read_by_end } else { Records::read };
+                let list = if is_for_people { Records::read_by_suffix } else { Records::read };
                 let clock = Clock::of(&conversation, *read)?;
                 let records = list(&conversation, request, *last as usize, clock)?;
-                print(&Shown { records }, options.output)
+                print(&CustomerDetails { records }, options.output)
             }
             Self::Export(CustomerExportArgs { customer, read }) => {
-                let conversation = Conversation::open(options)?;
+                let conversation = ClusterConnection::open(options)?;
                 let request = api::ListRecordsRequest {
                     linearizable: read.linearizable,
                     customer: Some(customer.clone()),
@@ -125,7 +125,7 @@ impl CustomerVerb {
                 let now_ms = records.freshness.now_ms;
                 let live = mem::take(&mut records.live).into_iter();
                 let live = live.map(|contact| Live::of(contact, now_ms)).collect();
-                json(&Exported { records, live })
+                json(&CustomerExport { records, live })
             }
             Self::Erase(args) => return erase::run(options, args, terminal, out),
             Self::Erased(args) => erased::run(options, args),
@@ -136,7 +136,7 @@ impl CustomerVerb {
 
 /// All data held on a customer.
 #[derive(Serialize)]
-struct Exported {
+struct CustomerExport {
     #[serde(flatten)]
     records: Records,
     /// The customer's live contacts.
@@ -145,15 +145,15 @@ struct Exported {
 
 /// A customer's most recent contacts, followed by the agents' notes.
 #[derive(Serialize)]
-struct Shown {
+struct CustomerDetails {
     #[serde(flatten)]
     records: Records,
 }
 
-impl Printed for Shown {
+impl Printable for CustomerDetails {
     fn table(&self) -> String {
         let table = match self.records.contacts.is_empty() {
-            true => format!("{}\n\n{}", nothing_recorded(&[]), self.records.table()),
+            true => format!("{}\n\n{}", no_records_advice(&[]), self.records.table()),
             false => self.records.table(),
         };
         match self.notes().text() {
@@ -163,7 +163,7 @@ impl Printed for Shown {
     }
 }
 
-impl Shown {
+impl CustomerDetails {
     /// Returns the notes per contact, read from the JSON form. Amendments are appended, as in the
     /// agent workspace.
     fn notes(&self) -> Facts {
@@ -175,7 +175,7 @@ impl Shown {
             let texts = texts.filter_map(|text| Notes::new(text).ok());
             let all = texts.fold(Notes::default(), |all, later| all.and(&later));
             if let (Some(id), Some(notes)) = (contact["contact"].as_str(), all.written()) {
-                fact_lines(&mut facts, id, notes.as_str());
+                add_multiline_fact(&mut facts, id, notes.as_str());
             }
         }
         facts
@@ -183,7 +183,7 @@ impl Shown {
 }
 
 /// Returns advice for a customer with no records, suggesting the `alike` numbers if there are any.
-fn nothing_recorded(alike: &[String]) -> String {
+fn no_records_advice(alike: &[String]) -> String {
     if !alike.is_empty() {
         let numbers = alike.join(", ");
         return tr!("NOTHING IS RECORDED under this name: perhaps you mean {numbers}", numbers);
@@ -195,8 +195,8 @@ fn nothing_recorded(alike: &[String]) -> String {
 
 /// Returns recorded numbers that end with the digits of `customer`, if it has no `+`. The centre
 /// may not know the country code.
-fn numbers_like(
-    conversation: &Conversation,
+fn similar_numbers(
+    conversation: &ClusterConnection,
     customer: &str,
     read: ReadArgs,
 ) -> Result<Vec<String>, Failure> {
@@ -209,17 +209,17 @@ fn numbers_like(
     let request = api::ListRecordsRequest {
         linearizable: read.linearizable,
         // Limit the range, because the node scans every contact in it.
-        from_ms: clock.before(ALIKE_WITHIN),
+        from_ms: clock.before(SIMILAR_SEARCH_WINDOW),
         text: Some(digits.to_owned()),
         ..api::ListRecordsRequest::default()
     };
-    let found = Records::read(conversation, request, ALIKE_MAX, clock)?;
+    let found = Records::read(conversation, request, SIMILAR_SEARCH_MAX, clock)?;
     let numbers = found.numbers_ending(digits).into_iter();
     Ok(numbers.filter(|number| *number != written).collect())
 }
 
 fn records(
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     customer: &str,
     last: usize,
     read: ReadArgs,

@@ -20,14 +20,14 @@ use client::{Client, ClientError, Committed};
 use language::tr;
 use proto::stored::v1 as stored;
 
-use super::audit::name_who;
+use super::audit::attribute_stale_plan;
 use super::consent::{Ask, Consent};
 use super::outcome::Outcome;
 use super::plan::{Plan, Report};
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Printed, print, print_plan};
+use crate::output::{Printable, print, print_plan};
 use crate::terminal::Terminal;
 
 /// A planned change awaiting confirmation.
@@ -68,7 +68,7 @@ impl Flow<'_> {
     /// Confirms a change, sends its one command, and reports the outcome.
     pub(super) fn send(
         self,
-        conversation: &Conversation,
+        conversation: &ClusterConnection,
         plan: impl Plan,
         act: Act,
     ) -> Result<Answer, Failure> {
@@ -80,7 +80,7 @@ impl Flow<'_> {
             report.outcome = sent.outcome();
             let mut failure = sent.failure(&report.plan);
             if let (Some(failure), Some(made_ms)) = (&mut failure, report.plan.made_ms()) {
-                name_who(failure, conversation, &command, made_ms);
+                attribute_stale_plan(failure, conversation, &command, made_ms);
             }
             Ok(failure)
         })
@@ -90,7 +90,7 @@ impl Flow<'_> {
     ///
     /// `make` records the outcome in the report, and returns a failure if the change was not
     /// applied as planned.
-    pub(crate) fn carry_out<R: Printed>(
+    pub(crate) fn carry_out<R: Printable>(
         self,
         proposal: Proposal<R>,
         make: impl FnOnce(&mut R, Option<Label>, &mut dyn Terminal) -> Result<Option<Failure>, Failure>,
@@ -106,7 +106,7 @@ impl Flow<'_> {
             Err(failure) if failure.code == ErrorCode::NotConfirmed => return Err(failure),
             Err(failure) => return print_plan(text, &report, options.output, Some(failure)),
         };
-        consent.print_unasked(&text, options, out)?;
+        consent.print_preconfirmed(&text, options, out)?;
         let failure = make(&mut report, reason, terminal)?;
         Ok(Answer { text: print(&report, options.output)?, failure })
     }
@@ -120,17 +120,17 @@ pub(crate) struct Sent {
 
 impl Sent {
     pub(super) fn command(
-        conversation: &Conversation,
+        conversation: &ClusterConnection,
         command: &Command,
         reason: Option<&Label>,
     ) -> Result<Self, Failure> {
         conversation.ask(|client| async move {
-            Ok::<_, Failure>(Self::one_of_many(&client, command, reason).await)
+            Ok::<_, Failure>(Self::send_concurrent(&client, command, reason).await)
         })
     }
 
     /// Sends a command, possibly in parallel with others.
-    pub(crate) async fn one_of_many(
+    pub(crate) async fn send_concurrent(
         client: &Client,
         command: &Command,
         reason: Option<&Label>,
@@ -141,7 +141,7 @@ impl Sent {
 
     /// Sends a new request using a custom `send` function.
     pub(super) fn by<F>(
-        conversation: &Conversation,
+        conversation: &ClusterConnection,
         send: impl FnOnce(Client, stored::Request) -> F,
     ) -> Result<Self, Failure>
     where
@@ -149,12 +149,12 @@ impl Sent {
     {
         conversation.ask(|client| async move {
             let asked = client.clone();
-            Ok::<_, Failure>(Self::under_request(&asked, |request| send(client, request)).await)
+            Ok::<_, Failure>(Self::with_new_request(&asked, |request| send(client, request)).await)
         })
     }
 
     /// Calls `send` with a new request, timestamped with `client`'s view of the cluster time.
-    pub(super) async fn under_request<F>(
+    pub(super) async fn with_new_request<F>(
         client: &Client,
         send: impl FnOnce(stored::Request) -> F,
     ) -> Self

@@ -12,8 +12,8 @@ use proto::api::v1::preview_response::{AgentFate, Fate, Newcomers, Staffing};
 use proto::stored::v1::Outcome;
 use proto::stored::v1::overflow::Outcome as Overflow;
 
-use crate::client_failure::told_refusal;
-use crate::conversation::Conversation;
+use crate::client_failure::rejection_message;
+use crate::conversation::ClusterConnection;
 use crate::labels;
 use crate::output::AgentCounts;
 
@@ -33,7 +33,7 @@ impl Forecast {
     /// Returns `None` if no node can provide one, for example during an upgrade. Other errors are
     /// ignored too, since the real commands will encounter them.
     pub(crate) fn of<'a>(
-        conversation: &Conversation,
+        conversation: &ClusterConnection,
         commands: impl IntoIterator<Item = &'a Command>,
     ) -> Option<Self> {
         Self::after(conversation, commands, Millis::ZERO)
@@ -41,7 +41,7 @@ impl Forecast {
 
     /// Like `of`, but also includes the effects of deadlines that fall due within `span`.
     pub(super) fn after<'a>(
-        conversation: &Conversation,
+        conversation: &ClusterConnection,
         commands: impl IntoIterator<Item = &'a Command>,
         span: Millis,
     ) -> Option<Self> {
@@ -71,7 +71,7 @@ impl Forecast {
     }
 
     /// Returns the rejection of the command at the given index, if any.
-    pub(super) fn refusal_of(&self, command: usize) -> Option<&Refused> {
+    pub(super) fn rejection_of(&self, command: usize) -> Option<&Refused> {
         self.refusals.get(command)?.as_ref()
     }
 
@@ -90,18 +90,20 @@ impl Forecast {
     /// Describes the treatment of new contacts in `queue`. Empty if it does not change.
     pub(super) fn newcomers(&self, queue: &str) -> Vec<String> {
         let there = self.newcomers.iter().filter(|it| it.queue == queue);
-        there.map(|it| about(None, it, newcomers_words(fate_of(it)))).collect()
+        there.map(|it| about(None, it, describe_arrivals(overflow_of(it)))).collect()
     }
 
     /// Describes the treatment of new contacts if the reopened `queue` is full or outside its
     /// opening hours.
-    pub(super) fn newcomers_kept_out(&self, queue: &str) -> impl Iterator<Item = String> {
-        let there = self.newcomers.iter().filter(move |it| it.queue == queue && !are_taken(it));
-        there.map(|it| about(None, it, tr!("{what}, for now", what = newcomers_words(fate_of(it)))))
+    pub(super) fn describe_blocked_arrivals(&self, queue: &str) -> impl Iterator<Item = String> {
+        let there = self.newcomers.iter().filter(move |it| it.queue == queue && !are_admitted(it));
+        there.map(|it| {
+            about(None, it, tr!("{what}, for now", what = describe_arrivals(overflow_of(it))))
+        })
     }
 
     /// Describes the treatment of new contacts in queues other than `queue`, naming each.
-    pub(super) fn newcomers_beside(&self, queue: &str) -> impl Iterator<Item = String> {
+    pub(super) fn describe_other_arrivals(&self, queue: &str) -> impl Iterator<Item = String> {
         self.newcomers.iter().filter(move |it| it.queue != queue).map(named_newcomers)
     }
 
@@ -116,7 +118,7 @@ impl Forecast {
     }
 
     /// Returns how many contacts would remain in a closing queue: waiting, and with agents.
-    pub(super) fn staying(&self, queue: &str) -> (u64, u64) {
+    pub(super) fn remaining_contacts(&self, queue: &str) -> (u64, u64) {
         let (mut waiting, mut with_agents) = (0, 0);
         for fate in self.fates.iter().filter(|fate| fate.queue == queue) {
             let Some(State::Stage(stage)) = &fate.state else { continue };
@@ -141,7 +143,7 @@ impl Forecast {
 
     /// Describes the unconnected contacts that would lose their ingress. Returns `None` if there
     /// are none.
-    pub(super) fn stranded_words(&self) -> Option<String> {
+    pub(super) fn describe_stranded(&self) -> Option<String> {
         let stranded = State::Stage("stranded".to_owned());
         let contacts = self.count(&stranded);
         (contacts > 0).then(|| {
@@ -174,7 +176,7 @@ impl Forecast {
 
 /// Describes the treatment of new contacts. The supervisor web app uses the same wording
 /// (`gateway/pages/closing.js`).
-pub(super) fn newcomers_words(fate: Option<&Overflow>) -> String {
+pub(super) fn describe_arrivals(fate: Option<&Overflow>) -> String {
     match fate {
         Some(Overflow::Queue(queue)) => {
             tr!("new contacts wait in {queue} while that queue accepts them", queue)
@@ -184,21 +186,21 @@ pub(super) fn newcomers_words(fate: Option<&Overflow>) -> String {
     }
 }
 
-fn fate_of(newcomers: &Newcomers) -> Option<&Overflow> {
+fn overflow_of(newcomers: &Newcomers) -> Option<&Overflow> {
     newcomers.fate.as_ref()?.outcome.as_ref()
 }
 
 /// Returns whether new contacts would wait in the queue they arrive at.
-fn are_taken(newcomers: &Newcomers) -> bool {
-    matches!(fate_of(newcomers), Some(Overflow::Queue(queue)) if *queue == newcomers.queue)
+fn are_admitted(newcomers: &Newcomers) -> bool {
+    matches!(overflow_of(newcomers), Some(Overflow::Queue(queue)) if *queue == newcomers.queue)
 }
 
 /// Formats the treatment with the queue's name, such as
 /// `sales, chat: new contacts are TURNED AWAY`.
 fn named_newcomers(newcomers: &Newcomers) -> String {
-    let words = match are_taken(newcomers) {
+    let words = match are_admitted(newcomers) {
         true => tr!("takes contacts again").into(),
-        false => newcomers_words(fate_of(newcomers)),
+        false => describe_arrivals(overflow_of(newcomers)),
     };
     about(Some(&newcomers.queue), newcomers, words)
 }
@@ -223,7 +225,7 @@ pub(super) fn offered_words(count: u64) -> Option<String> {
 }
 
 /// Returns a generic caveat for a plan: a predicted rejection, or that no preview is available.
-pub(crate) fn uncertain(forecast: Option<&Forecast>) -> Option<String> {
+pub(crate) fn preview_caveat(forecast: Option<&Forecast>) -> Option<String> {
     match forecast {
         Some(forecast) => forecast.refusals.iter().flatten().next().map(|why| doubt(Some(why))),
         None => Some(doubt(None)),
@@ -233,7 +235,7 @@ pub(crate) fn uncertain(forecast: Option<&Forecast>) -> Option<String> {
 /// Describes a predicted rejection or, for `None`, that no preview is available.
 pub(super) fn doubt(refusal: Option<&Refused>) -> String {
     match refusal {
-        Some(refused) => tr!("it would be REFUSED now: {why}", why = told_refusal(refused)),
+        Some(refused) => tr!("it would be REFUSED now: {why}", why = rejection_message(refused)),
         None => tr!("no node can tell now what follows").into(),
     }
 }

@@ -12,7 +12,7 @@ use language::tr;
 
 use super::status::Status;
 use crate::centre_file::Duration;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::output::{duration, time, zone_of_people};
 
@@ -75,15 +75,17 @@ impl End {
             return Some(Self::At(LogTime(u64::try_from(at.as_millisecond()).ok()?)));
         }
         match text.strip_prefix("tomorrow") {
-            Some(time) => clock(time.trim_start()).map(Self::Tomorrow),
+            Some(time) => parse_time_of_day(time.trim_start()).map(Self::Tomorrow),
             None if text == "24:00" => Some(Self::Next(Time::midnight())),
-            None => clock(text).map(Self::Next).or_else(|| text.parse().ok().map(Self::On)),
+            None => {
+                parse_time_of_day(text).map(Self::Next).or_else(|| text.parse().ok().map(Self::On))
+            }
         }
     }
 }
 
 /// Parses a time of day such as `8:00` or `18:30`.
-fn clock(text: &str) -> Option<Time> {
+fn parse_time_of_day(text: &str) -> Option<Time> {
     let (hour, minute) = text.split_once(':')?;
     let number = |text: &str| -> Option<i8> {
         let is_number = text.bytes().all(|byte| byte.is_ascii_digit());
@@ -104,7 +106,7 @@ impl Length {
 
     /// Fetches the centre's time zone if the end is a local time. During an upgrade, older nodes
     /// report it only in the cluster status.
-    pub(crate) fn learn_clock(self, conversation: &Conversation) -> Result<(), Failure> {
+    pub(crate) fn fetch_time_zone(self, conversation: &ClusterConnection) -> Result<(), Failure> {
         if matches!(self.end, End::After(_) | End::At(_)) {
             return Ok(());
         }

@@ -17,7 +17,7 @@ use super::flow::{Act, Flow};
 use super::outcome::Outcome;
 use super::plan::{Plan, Report};
 use super::status::{NodeRow, losses};
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::labels;
 use crate::options::Options;
@@ -76,7 +76,7 @@ impl Deed {
     }
 
     /// Returns whether the change can remove the node's vote.
-    fn takes_a_vote(self) -> bool {
+    fn can_remove_vote(self) -> bool {
         matches!(self, Self::Remove | Self::Role(NodeRole::Learner))
     }
 
@@ -119,19 +119,19 @@ struct NodePlan {
 }
 
 /// The facts about a node that a plan needs.
-struct Known {
+struct NodeFacts {
     node: u64,
     site: SiteId,
     votes: bool,
     is_voter: bool,
 }
 
-fn known(nodes: &[api::NodeStatus]) -> Vec<Known> {
+fn known(nodes: &[api::NodeStatus]) -> Vec<NodeFacts> {
     nodes.iter().filter(|node| !node.leaving).filter_map(known_of).collect()
 }
 
-fn known_of(node: &api::NodeStatus) -> Option<Known> {
-    Some(Known {
+fn known_of(node: &api::NodeStatus) -> Option<NodeFacts> {
+    Some(NodeFacts {
         node: node.node,
         site: SiteId::new(&node.site).ok()?,
         votes: matches!(node.role(), stored::NodeRole::Voter | stored::NodeRole::Witness),
@@ -141,7 +141,7 @@ fn known_of(node: &api::NodeStatus) -> Option<Known> {
 
 /// Returns the intended voters and the site losses they would not survive. Voters of `cluster` that
 /// are not in `nodes` are treated as leaving.
-fn outlook(cluster: &api::ClusterStatus, nodes: &[Known]) -> (Vec<u64>, String) {
+fn projected_voters(cluster: &api::ClusterStatus, nodes: &[NodeFacts]) -> (Vec<u64>, String) {
     let stays = |row: &api::NodeStatus| nodes.iter().any(|known| known.node == row.node);
     let leaving = cluster.nodes.iter().filter(|row| row.voter && !stays(row));
     let leaving: Vec<_> = leaving.filter_map(known_of).collect();
@@ -170,7 +170,7 @@ impl NodePlan {
             )
         })?;
         let mut nodes = known(&cluster.nodes);
-        let (voters, losses) = outlook(cluster, &nodes);
+        let (voters, losses) = projected_voters(cluster, &nodes);
         match deed {
             Deed::Remove => nodes.retain(|known| known.node != node),
             Deed::Keep => nodes.extend(known_of(row).filter(|_| row.leaving)),
@@ -180,7 +180,7 @@ impl NodePlan {
                 }
             }
         }
-        let (voters_then, losses_then) = outlook(cluster, &nodes);
+        let (voters_then, losses_then) = projected_voters(cluster, &nodes);
         Ok(Self {
             node,
             site: row.site.clone(),
@@ -217,10 +217,10 @@ impl NodePlan {
 
     /// Returns the failure that `--fewer` overrides: the number of voters is kept, but too many are
     /// at one site. A reduction in voters is rejected by the state machine itself.
-    fn too_few(&self, deed: Deed) -> Option<Failure> {
+    fn check_voter_spread(&self, deed: Deed) -> Option<Failure> {
         let is_worse = self.losses.is_empty() && !self.losses_then.is_empty();
         let are_as_many = self.voters_then.len() >= self.voters.len();
-        (deed.takes_a_vote() && is_worse && are_as_many).then(|| {
+        (deed.can_remove_vote() && is_worse && are_as_many).then(|| {
             Failure::new(
                 ErrorCode::Precondition,
                 tr!("node {node} was not changed", node = self.node),
@@ -304,7 +304,7 @@ pub(super) fn change(
     terminal: &mut dyn Terminal,
     out: &mut dyn Write,
 ) -> Result<Answer, Failure> {
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     let answer = conversation.read(api::GetClusterRequest { linearizable: true })?;
     let cluster = answer.cluster.ok_or_else(|| incomplete(tr!("does not describe the cluster")))?;
     let rows = NodeRow::all(cluster.nodes.clone(), &Freshness::of(answer.freshness)?);
@@ -314,14 +314,14 @@ pub(super) fn change(
     // actual vote.
     let votes = cluster.nodes.iter().any(|row| row.node == node && row.voter);
     let may_be_fewer =
-        fewer || (deed.takes_a_vote() && (!votes || plan.completes_replacement(&rows)));
+        fewer || (deed.can_remove_vote() && (!votes || plan.completes_replacement(&rows)));
     if deed == Deed::Keep && !is_leaving {
         let report = Report { plan, outcome: Outcome::unchanged() };
         return print(&report, options.output).map(Answer::from);
     }
     let act = Act {
         // With `--dry-run`, the plan itself shows this.
-        obstacle: plan.too_few(deed).filter(|_| !fewer && !consent.dry_run),
+        obstacle: plan.check_voter_spread(deed).filter(|_| !fewer && !consent.dry_run),
         ask: deed.ask(node, &plan.site),
         needs_reason: true,
         command: deed.command(node, may_be_fewer, plan.revision),
@@ -374,8 +374,9 @@ mod tests {
     #[test]
     fn quorum_in_one_site_requires_fewer_flag() {
         let cluster = cluster(&["kyiv", "lviv", "dnipro", "kyiv"]);
-        let obstacle =
-            |node| NodePlan::of(&cluster, node, Deed::Remove).unwrap().too_few(Deed::Remove);
+        let obstacle = |node| {
+            NodePlan::of(&cluster, node, Deed::Remove).unwrap().check_voter_spread(Deed::Remove)
+        };
         let refused = obstacle(3).expect("kyiv would have two of three");
         assert!(refused.remedy.contains("--fewer"), "{refused}");
         assert!(obstacle(1).is_none(), "the other one in kyiv takes its place");

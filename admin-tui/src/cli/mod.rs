@@ -46,7 +46,7 @@ use crate::options::{Options, Output};
 pub use agent::{AgentMoveArgs, AgentVerb};
 pub(crate) use agent::{AgentRow, states};
 pub use alarm::AlarmVerb;
-pub(crate) use alarm::{UNSERVED, holder, unserved_words};
+pub(crate) use alarm::{UNSERVED_PREFIX, holder, unserved_message};
 pub use audit::AuditVerb;
 pub(crate) use audit::{Act, trail};
 pub(crate) use centre::STANDARD_INPUT;
@@ -59,11 +59,11 @@ pub use contact::ContactVerb;
 pub use context::ContextVerb;
 pub use customer::CustomerVerb;
 pub use drill::{DrillVerb, Watched};
-pub(crate) use drill::{OFFER_GOALS_MS, drill_report, last_drills, lost_goal_ms};
+pub(crate) use drill::{OFFER_GOALS_MS, detection_goal_ms, drill_report, last_drills};
 pub use find::FindArgs;
-pub(crate) use find::{Found, Hit, HitKind, NOTHING as NOTHING_FOUND};
+pub(crate) use find::{Found, NO_RESULTS as NOTHING_FOUND, SearchHit, SearchHitKind};
 pub(crate) use flow::{Flow, Proposal, Sent};
-pub(crate) use forecast::{Forecast, uncertain};
+pub(crate) use forecast::{Forecast, preview_caveat};
 pub use identity::IdentityVerb;
 pub use node::NodeVerb;
 pub(crate) use outcome::{Outcome, OutcomeError};
@@ -74,7 +74,7 @@ pub use report::ReportVerb;
 pub use site::SiteVerb;
 pub use snapshot::SnapshotVerb;
 pub(crate) use status::{
-    ANSWER_WITHIN, GivenBackRow, IslandRow, Islands, LineRow, NodeRow, SiteRow, is_about_island,
+    ANSWER_WITHIN, IslandRow, Islands, LinkRow, MergeRow, NodeRow, SiteRow, is_island_alarm,
     missing_majority,
 };
 pub use transfer::TransferLeaderArgs;
@@ -158,7 +158,7 @@ pub enum Command {
 
 impl Cli {
     /// Returns whether the command does not support the requested output format.
-    pub(crate) fn has_no_such_output(&self) -> bool {
+    pub(crate) fn is_output_unsupported(&self) -> bool {
         let has_markdown =
             matches!(self.command, Command::Drill(DrillVerb::Show(_) | DrillVerb::Run(_)));
         self.options.output == Output::Markdown && !has_markdown

@@ -20,7 +20,7 @@ use super::membership::{self, Deed, FewerArgs, RoleArgs};
 use super::status::{NodeRow, Status};
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Facts, Freshness, Printed, print};
+use crate::output::{Facts, Freshness, Printable, print};
 use crate::terminal::Terminal;
 
 /// What to do with nodes.
@@ -117,7 +117,7 @@ impl NodeVerb {
             }
             Self::Wait(args) => {
                 let limit = args.timeout.0.then_some(options.timeout);
-                let status = wait::until_next_may_restart(options, args.node, limit, terminal)?;
+                let status = wait::wait_for_safe_restart(options, args.node, limit, terminal)?;
                 match args.node {
                     Some(node) => show(status, node, options),
                     None => list(status, options),
@@ -137,7 +137,7 @@ fn show(status: Status, node: u64, options: &Options) -> Result<String, Failure>
     let freshness = status.freshness().clone();
     let row = status.nodes.into_iter().find(|row| row.id == node);
     let node = row.ok_or_else(|| unknown_node(node))?;
-    print(&NodeShown { freshness, node }, options.output)
+    print(&NodeDetails { freshness, node }, options.output)
 }
 
 /// Explains why retired nodes without a vote are still members, one line each.
@@ -174,7 +174,7 @@ struct NodeList {
     nodes: Vec<NodeRow>,
 }
 
-impl Printed for NodeList {
+impl Printable for NodeList {
     fn table(&self) -> String {
         let nodes = NodeRow::table(&self.nodes, self.freshness.now_ms);
         let (fetching, removals) = (NodeRow::fetching(&self.nodes), pending_removals(&self.nodes));
@@ -183,12 +183,12 @@ impl Printed for NodeList {
 }
 
 #[derive(Debug, Serialize)]
-struct NodeShown {
+struct NodeDetails {
     freshness: Freshness,
     node: NodeRow,
 }
 
-impl Printed for NodeShown {
+impl Printable for NodeDetails {
     fn table(&self) -> String {
         let node = &self.node;
         let text = |text: String| if text.is_empty() { tr!("not known").into() } else { text };
@@ -202,10 +202,10 @@ impl Printed for NodeShown {
             .fact("state", fixed(node.state))
             .fact("applied", number(node.applied))
             .fact("lag", number(node.lag))
-            .fact("heard", text(node.heard_text()))
+            .fact("heard", text(node.last_seen_text()))
             .fact("round trip", text(node.round_trip_text()))
             .fact("clock offset", text(node.clock_text()))
-            .fact("program", text(node.program_text()))
+            .fact("program", text(node.version_text()))
             .fact("rules known", number(node.rules_known.map(u64::from)))
             .fact("disk free", text(node.disk_text()))
             .fact("certificate", text(node.certificate_text(self.freshness.now_ms)));

@@ -29,7 +29,7 @@ pub(super) struct Reason {
 }
 
 /// The grade of a named agent who does not serve the queue.
-const GRADE_NAMED: u32 = 11;
+const NAMED_AGENT_GRADE: u32 = 11;
 
 impl Reason {
     /// Returns `None` if the node sent no reason.
@@ -38,7 +38,7 @@ impl Reason {
         let stored::OfferReason { preferred, step, grade, key, .. } = *stored;
         let (site, site_text) = labels::site_choice(stored.site());
         let graded = match grade {
-            GRADE_NAMED => tr!("named, without serving the queue").to_owned(),
+            NAMED_AGENT_GRADE => tr!("named, without serving the queue").to_owned(),
             grade => tr!("grade {grade} for the queue", grade),
         };
         // Log positions and sums mean nothing on their own, but are shown so that offers can be

@@ -57,20 +57,20 @@ pub(crate) struct OutcomeError {
 impl Outcome {
     /// The command has not been executed yet.
     pub(crate) fn planned() -> Self {
-        Self::word("planned")
+        Self::with_label("planned")
     }
 
     /// The object was already in the target state.
     pub(super) fn unchanged() -> Self {
-        Self::word("unchanged")
+        Self::with_label("unchanged")
     }
 
     /// The command was skipped because an earlier command failed.
-    pub(crate) fn not_tried() -> Self {
-        Self::word("not-tried")
+    pub(crate) fn skipped() -> Self {
+        Self::with_label("not-tried")
     }
 
-    fn word(outcome: &'static str) -> Self {
+    fn with_label(outcome: &'static str) -> Self {
         Self { outcome, request: None, new_revision: None, error: None }
     }
 
@@ -89,17 +89,17 @@ impl Outcome {
     /// or was deleted.
     pub(crate) fn done(request: RequestId, revision: Option<Revision>) -> Self {
         let new_revision = revision.map(|Revision(revision)| revision);
-        Self { request: Some(hex(request)), new_revision, ..Self::word("done") }
+        Self { request: Some(hex(request)), new_revision, ..Self::with_label("done") }
     }
 
     /// The command was executed by a single node, which assigned the request id itself.
     pub(super) fn done_by_node() -> Self {
-        Self::word("done")
+        Self::with_label("done")
     }
 
     /// The object has been created but is not complete yet.
     pub(crate) fn begun(request: RequestId) -> Self {
-        Self { request: Some(hex(request)), ..Self::word("begun") }
+        Self { request: Some(hex(request)), ..Self::with_label("begun") }
     }
 
     /// The command failed, or its outcome is unknown.
@@ -112,7 +112,7 @@ impl Outcome {
         };
         let (message, told) = (error.to_string(), told(error));
         let error = Some(OutcomeError { code, message, told });
-        Self { request: Some(hex(request)), error, ..Self::word(outcome) }
+        Self { request: Some(hex(request)), error, ..Self::with_label(outcome) }
     }
 
     /// Returns whether the command was executed.

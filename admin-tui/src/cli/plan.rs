@@ -5,7 +5,7 @@ use serde::Serialize;
 
 use super::outcome::Outcome;
 use crate::failure::{ErrorCode, Failure};
-use crate::output::{Printed, plain};
+use crate::output::{Printable, plain};
 
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Precondition {
@@ -110,7 +110,7 @@ impl<P: Plan> Report<P> {
     }
 }
 
-impl<P: Plan> Printed for Report<P> {
+impl<P: Plan> Printable for Report<P> {
     fn table(&self) -> String {
         self.plan.told(&self.outcome)
     }

@@ -8,10 +8,10 @@ use language::tr;
 use serde::Serialize;
 
 use super::flow::Sent;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::Options;
-use crate::output::{Printed, print};
+use crate::output::{Printable, print};
 use crate::values::{parse_contact, parse_phone, parse_reason, parse_site};
 
 /// What to do with recordings.
@@ -40,14 +40,14 @@ pub struct RecordingPlayArgs {
 
 /// The result of playing a recording to a phone.
 #[derive(Debug, Serialize)]
-struct Played {
+struct PlaybackResult {
     contact: String,
     phone: String,
     /// The phone's site. `None` means the site that holds the recording.
     site: Option<String>,
 }
 
-impl Printed for Played {
+impl Printable for PlaybackResult {
     fn table(&self) -> String {
         let Self { contact, phone, site } = self;
         let text = match site {
@@ -66,12 +66,12 @@ impl Printed for Played {
 impl RecordingVerb {
     pub(crate) fn run(&self, options: &Options) -> Result<String, Failure> {
         let Self::Play(RecordingPlayArgs { contact, phone, site, reason }) = self;
-        let conversation = Conversation::open(options)?;
+        let conversation = ClusterConnection::open(options)?;
         let sent = Sent::by(&conversation, |client, request| async move {
             client.play_recording(contact, phone, site.as_ref(), request, reason.as_str()).await
         })?;
         sent.committed(tr!("whether the phone rings"), "quorumcall audit list")?;
-        let played = Played {
+        let played = PlaybackResult {
             contact: contact.to_string(),
             phone: phone.to_string(),
             site: site.as_ref().map(SiteId::to_string),

@@ -19,12 +19,12 @@ use serde::Serialize;
 use super::consent::{Ask, Consent};
 use super::flow::{Flow, Proposal, Sent};
 use super::node::unknown_node;
-use super::status::{cluster_now, losses};
-use crate::conversation::Conversation;
+use super::status::{losses, read_cluster_linearizable};
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::{
-    Facts, Freshness, Printed, Table, ahead, duration, incomplete, left, print, right,
+    Facts, Freshness, Printable, Table, ahead, duration, incomplete, left, print, right,
 };
 use crate::terminal::Terminal;
 use crate::values::{parse_reason, parse_role, parse_site, parse_ttl};
@@ -81,7 +81,7 @@ struct Issued {
     expires_ms: u64,
 }
 
-impl Printed for Issued {
+impl Printable for Issued {
     /// Prints only the token, so that scripts can capture it.
     fn table(&self) -> String {
         format!("{}\n", self.token)
@@ -102,7 +102,7 @@ struct Planned {
     losses_then: String,
 }
 
-impl Printed for Planned {
+impl Printable for Planned {
     fn table(&self) -> String {
         let (role, site) = (fixed(self.role), &self.site);
         let mut facts = Facts::default();
@@ -121,12 +121,12 @@ impl Printed for Planned {
 /// The command's output: the plan, or the issued token.
 #[derive(Debug, Serialize)]
 #[serde(untagged)]
-enum Token {
+enum JoinTokenOutput {
     Planned(Planned),
     Issued(Issued),
 }
 
-impl Printed for Token {
+impl Printable for JoinTokenOutput {
     fn table(&self) -> String {
         match self {
             Self::Planned(planned) => planned.table(),
@@ -189,8 +189,8 @@ pub(super) fn issue(
     args: &JoinTokenArgs,
     terminal: &mut dyn Terminal,
 ) -> Result<Answer, Failure> {
-    let conversation = Conversation::open(options)?;
-    let cluster = cluster_now(&conversation)?;
+    let conversation = ClusterConnection::open(options)?;
+    let cluster = read_cluster_linearizable(&conversation)?;
     let (site, role) = placement(&cluster, args)?;
     let JoinTokenArgs { replaces, ttl, .. } = *args;
     let mut addresses = addresses(&cluster);
@@ -200,7 +200,7 @@ pub(super) fn issue(
     if let Some(old) = old.filter(|_| addresses.len() > 1) {
         addresses.retain(|address| *address != old.address);
     }
-    let losses = advice(&cluster, &site, role, replaces);
+    let losses = fault_tolerance_advice(&cluster, &site, role, replaces);
     let is_for_itself = !addresses.is_empty() && addresses.iter().all(|a| is_loopback(a));
     let planned = Planned {
         site: site.to_string(),
@@ -212,7 +212,7 @@ pub(super) fn issue(
     };
     let proposal = Proposal {
         text: planned.table(),
-        report: Token::Planned(planned),
+        report: JoinTokenOutput::Planned(planned),
         obstacle: None,
         // No confirmation: a token has no effect until used, and can be revoked.
         ask: Ask::Nothing,
@@ -254,7 +254,7 @@ pub(super) fn issue(
             ));
         }
         let own = conversation.identity();
-        *token = Token::Issued(Issued {
+        *token = JoinTokenOutput::Issued(Issued {
             token: secret.token(own, addresses, site, stored_role, expires.0),
             id: id.0,
             site: site.into(),
@@ -279,7 +279,7 @@ fn addresses(cluster: &api::ClusterStatus) -> Vec<String> {
 }
 
 /// Describes the site losses that the cluster would not survive even with the new node.
-fn advice(
+fn fault_tolerance_advice(
     cluster: &api::ClusterStatus,
     site: &SiteId,
     role: NodeRole,
@@ -299,7 +299,7 @@ pub(super) fn revoke(
     args: &RevokeTokenArgs,
     terminal: &mut dyn Terminal,
 ) -> Result<Answer, Failure> {
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     let list = TokenList::read(&conversation, ReadArgs { linearizable: true })?.only(args.token)?;
     let proposal = Proposal {
         text: list.table(),
@@ -332,7 +332,7 @@ enum Revocation {
     },
 }
 
-impl Printed for Revocation {
+impl Printable for Revocation {
     fn table(&self) -> String {
         match self {
             Self::Planned(list) => list.table(),
@@ -344,7 +344,7 @@ impl Printed for Revocation {
 }
 
 pub(super) fn list(options: &Options, read: ReadArgs) -> Result<String, Failure> {
-    print(&TokenList::read(&Conversation::open(options)?, read)?, options.output)
+    print(&TokenList::read(&ClusterConnection::open(options)?, read)?, options.output)
 }
 
 #[derive(Debug, Serialize)]
@@ -391,7 +391,7 @@ struct TokenList {
 }
 
 impl TokenList {
-    fn read(conversation: &Conversation, read: ReadArgs) -> Result<Self, Failure> {
+    fn read(conversation: &ClusterConnection, read: ReadArgs) -> Result<Self, Failure> {
         let ask = api::GetClusterRequest { linearizable: read.linearizable };
         let answer = conversation.read(ask)?;
         let freshness = Freshness::of(answer.freshness)?;
@@ -416,7 +416,7 @@ impl TokenList {
     }
 }
 
-impl Printed for TokenList {
+impl Printable for TokenList {
     fn table(&self) -> String {
         let mut table = Table::new([
             right("TOKEN"),

@@ -12,10 +12,10 @@ use serde::Serialize;
 use super::consent::{Ask, Consent};
 use super::flow::{Flow, Proposal, Sent};
 use super::status::{Status, node_at};
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Freshness, Printed, plain, print};
+use crate::output::{Freshness, Printable, plain, print};
 use crate::terminal::Terminal;
 use crate::values::parse_site;
 
@@ -40,7 +40,7 @@ pub(super) fn run(
     args: &TransferLeaderArgs,
     terminal: &mut dyn Terminal,
 ) -> Result<Answer, Failure> {
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     let status = Status::ask(&conversation, false)?;
     let plan = TransferPlan::make(&status, args)?;
     if plan.is_met_by(&plan.from) {
@@ -273,7 +273,7 @@ impl Transfer {
     }
 }
 
-impl Printed for Transfer {
+impl Printable for Transfer {
     fn table(&self) -> String {
         self.text.clone()
     }

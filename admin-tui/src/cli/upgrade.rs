@@ -12,7 +12,7 @@ use super::flow::{Flow, Proposal, Sent};
 use super::outcome::Outcome;
 use super::plan::{Plan, Report};
 use super::status::{Held, Progress, Status, named};
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::Options;
 use crate::output::{Table, left, plain, print, right};
@@ -163,7 +163,7 @@ pub(super) fn run(
     terminal: &mut dyn Terminal,
     out: &mut dyn Write,
 ) -> Result<Answer, Failure> {
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     let status = Status::ask(&conversation, true)?;
     let plan = UpgradePlan::of(&status);
     let obstacle = plan.obstacle();

@@ -6,11 +6,11 @@
 use language::fixed;
 
 use super::bindings::ACTIONS;
-use super::demonstration::Mishap;
+use super::demonstration::DemoFault;
 use super::failover::Loss;
 use super::key::KeyPress;
 use super::model::Model;
-use super::typed::{command_of, described};
+use super::typed::{command_of, translate_help};
 use super::view;
 use super::views::View;
 use crate::cli::quoted;
@@ -53,7 +53,7 @@ pub(crate) enum Does {
     Redraw,
     Elevate,
     /// Executes the command whose plan is open.
-    CarryOut,
+    Execute,
     Open,
     Move(Step),
     Mark,
@@ -85,7 +85,7 @@ pub(crate) enum Does {
     /// Opens the drill's report.
     Report,
     /// Injects this fault into a site.
-    Lose(Mishap),
+    Lose(DemoFault),
     /// A command line template. `{one}` is the selected row, `{all}` the marked rows, and each `_`
     /// is filled in by the operator.
     Line(&'static str),
@@ -96,7 +96,7 @@ pub(crate) enum Does {
 pub(crate) enum Step {
     Rows(isize),
     /// Half screens.
-    Screens(isize),
+    HalfScreens(isize),
     First,
     Last,
 }
@@ -107,9 +107,9 @@ pub(crate) enum Travel {
     /// Moves this many cells along the chart.
     Cells(i64),
     /// Zooms out.
-    Wider,
+    ZoomOut,
     /// Zooms in.
-    Closer,
+    ZoomIn,
     /// Toggles the list between contact events and higher-level events.
     Contacts,
     /// Jumps to the time of the selected row.
@@ -143,7 +143,7 @@ impl Action {
         let row = row.map(quoted);
         let [one, all] = ["ROW", "ROWS"].map(|any| row.as_deref().unwrap_or(any));
         let shown = line.replace("{one}", one).replace("{all}", all).replace(" _", " …");
-        format!("{}: `{shown}`", about(line))
+        format!("{}: `{shown}`", command_description(line))
     }
 
     /// Returns whether the binding is currently available.
@@ -151,7 +151,7 @@ impl Action {
         match (self.on, self.does) {
             (On::Demonstration, _) => model.demonstration.is_some(),
             // The wallboard has other rows besides alarms.
-            (On::View("wallboard"), Does::Begin) => view::chosen_alarm(model).is_some(),
+            (On::View("wallboard"), Does::Begin) => view::selected_alarm(model).is_some(),
             _ => true,
         }
     }
@@ -196,18 +196,18 @@ pub(crate) fn action(view: &View, key: KeyPress) -> Option<&'static Action> {
 }
 
 /// Returns the bindings available in a view, view-specific ones first.
-pub(crate) fn keys_of(view: &View) -> impl Iterator<Item = &'static Action> {
+pub(crate) fn bindings_for(view: &View) -> impl Iterator<Item = &'static Action> {
     ACTIONS.iter().filter(move |action| action.keys_on(view).next().is_some())
 }
 
 /// Returns the CLI's description of a command.
-fn about(line: &str) -> String {
-    described(command_of(line.split(' ')).get_about())
+fn command_description(line: &str) -> String {
+    translate_help(command_of(line.split(' ')).get_about())
 }
 
 /// A command line template with its rows filled in.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct Filled {
+pub(crate) struct FilledTemplate {
     pub words: Vec<String>,
     /// The words after the first placeholder that the operator must fill in. `None` if the line is
     /// complete.
@@ -215,7 +215,7 @@ pub(crate) struct Filled {
 }
 
 /// Fills rows into a template. Returns `None` if it needs a row and none is selected.
-pub(crate) fn fill(line: &str, one: Option<&str>, all: &[String]) -> Option<Filled> {
+pub(crate) fn fill(line: &str, one: Option<&str>, all: &[String]) -> Option<FilledTemplate> {
     let (mut words, mut after, mut last) = (Vec::new(), None, Vec::new());
     for word in line.split(' ') {
         match word {
@@ -229,7 +229,7 @@ pub(crate) fn fill(line: &str, one: Option<&str>, all: &[String]) -> Option<Fill
         }
     }
     after.as_mut().unwrap_or(&mut words).append(&mut last);
-    Some(Filled { words, after })
+    Some(FilledTemplate { words, after })
 }
 
 #[cfg(test)]
@@ -255,11 +255,11 @@ mod tests {
             }
             let Does::Line(line) = action.does else { continue };
             let whole = line.replace("--to _", "--to x").replace(" _", " 1h");
-            let Filled { words, .. } =
+            let FilledTemplate { words, .. } =
                 fill(&whole, Some("1"), &["anna".into(), "petro".into()]).expect("rows");
             let parsed = Cli::try_parse_from(std::iter::once("quorumcall".to_owned()).chain(words));
             assert!(parsed.is_ok(), "{line}: {parsed:?}");
-            assert!(!about(line).is_empty(), "{line}");
+            assert!(!command_description(line).is_empty(), "{line}");
         }
     }
 
@@ -293,9 +293,9 @@ mod tests {
             }
         }
         // A view-specific binding shadows a global one, which is then omitted from the hints.
-        let plan = View::of_plan(vec!["site".into(), "drain".into(), "lviv".into()]);
+        let plan = View::for_plan(vec!["site".into(), "drain".into(), "lviv".into()]);
         for (view, key, name) in [(plan, 'E', "carry out"), (View::Timeline, 't', "now")] {
-            let keys = keys_of(&view).filter(|it| it.keys_on(&view).any(|it| it == Char(key)));
+            let keys = bindings_for(&view).filter(|it| it.keys_on(&view).any(|it| it == Char(key)));
             assert_eq!(keys.map(|it| it.name).collect::<Vec<_>>(), [name]);
         }
     }
@@ -309,7 +309,7 @@ mod tests {
     #[test]
     fn template_accepts_any_row_id() {
         let filled = |line, one| {
-            let Filled { words, after } = fill(line, Some(one), &[]).expect("a row");
+            let FilledTemplate { words, after } = fill(line, Some(one), &[]).expect("a row");
             (words.join(" "), after.map(|words| words.join(" ")))
         };
         let line = "contact move {one} --to _";

@@ -1,10 +1,10 @@
 //! The table of key bindings.
 
 use super::actions::{Action, Does, On, Step, Travel};
-use super::demonstration::Mishap;
+use super::demonstration::DemoFault;
 use super::key::KeyPress::{self, Char, Ctrl};
 
-const fn act(
+const fn binding(
     keys: &'static [KeyPress],
     on: On,
     does: Does,
@@ -20,7 +20,7 @@ const fn travel(
     name: &'static str,
     says: &'static str,
 ) -> Action {
-    act(keys, On::View("timeline"), Does::Travel(travel), name, says)
+    binding(keys, On::View("timeline"), Does::Travel(travel), name, says)
 }
 
 const fn line(
@@ -29,22 +29,22 @@ const fn line(
     name: &'static str,
     line: &'static str,
 ) -> Action {
-    act(key, On::View(view), Does::Line(line), name, "")
+    binding(key, On::View(view), Does::Line(line), name, "")
 }
 
 /// All key bindings. View-specific ones come first, because hints have limited space.
 pub(crate) const ACTIONS: &[Action] = &[
-    act(
+    binding(
         &[Char('K')],
         On::Demonstration,
-        Does::Lose(Mishap::Killed),
+        Does::Lose(DemoFault::Killed),
         "lose a city",
         "Kills the nodes of the leader's city with kill -9. They are started again after 20 seconds.",
     ),
-    act(
+    binding(
         &[Char('C')],
         On::Demonstration,
-        Does::Lose(Mishap::CutOff),
+        Does::Lose(DemoFault::CutOff),
         "cut a city off",
         "Cuts the leader's city off from the others for 40 seconds. It serves its own callers meanwhile.",
     ),
@@ -59,14 +59,14 @@ pub(crate) const ACTIONS: &[Action] = &[
     line(&[Char('o')], "queues", "reopen", "queue reopen {one}"),
     line(&[Char('m')], "contacts", "move", "contact move {one} --to _"),
     line(&[Char('x')], "contacts", "remove", "contact remove {one}"),
-    act(
+    binding(
         &[Char(' ')],
         On::View("agents"),
         Does::Mark,
         "mark",
         "Marks the row, or takes its mark away: agents are moved together.",
     ),
-    act(
+    binding(
         &[Char('*'), Ctrl('a')],
         On::View("agents"),
         Does::MarkAll,
@@ -78,41 +78,41 @@ pub(crate) const ACTIONS: &[Action] = &[
     line(&[Char('r')], "agents", "ready", "agent ready {all}"),
     line(&[Char('n')], "agents", "not ready", "agent not-ready {all}"),
     line(&[Char('o')], "agents", "log out", "agent log-out {all}"),
-    act(
+    binding(
         &[Char('V'), Ctrl(' ')],
         On::View("agents"),
         Does::MarkRange,
         "mark to here",
         "Marks the rows from the one that was marked last to this one.",
     ),
-    act(&[Char('M')], On::View("agents"), Does::UnmarkAll, "unmark", "Takes all marks away."),
+    binding(&[Char('M')], On::View("agents"), Does::UnmarkAll, "unmark", "Takes all marks away."),
     line(&[Char('L')], "nodes", "lead", "cluster transfer-leader --to {one}"),
     line(&[Char('p')], "nodes", "promote", "node promote {one}"),
     line(&[Char('d')], "nodes", "demote", "node demote {one}"),
     line(&[Char('w')], "nodes", "witness", "node witness {one}"),
     line(&[Char('x')], "nodes", "remove", "node remove {one}"),
-    act(
+    binding(
         &[Char('u'), Char('c')],
         On::View("operations"),
         Does::Undo,
         "take back",
         "Ends what the row is about: a drain, a drill, a move, a token.",
     ),
-    act(
+    binding(
         &[KeyPress::Tab],
         On::View("wallboard"),
-        Does::Move(Step::Screens(1)),
+        Does::Move(Step::HalfScreens(1)),
         "next list",
         "Goes to the next list of the first screen.",
     ),
-    act(
+    binding(
         &[Char('d')],
         On::View("wallboard"),
         Does::Begin,
         "do it",
         "Prepares the command with which to begin on the alarm under the cursor.",
     ),
-    act(
+    binding(
         &[Char('d')],
         On::View("alarms"),
         Does::Begin,
@@ -122,89 +122,101 @@ pub(crate) const ACTIONS: &[Action] = &[
     line(&[Char('a')], "alarms", "acknowledge", "alarm acknowledge {one}"),
     line(&[Char('s')], "alarms", "shelve", "alarm shelve {one} --for _"),
     line(&[Char('u')], "alarms", "unshelve", "alarm unshelve {one}"),
-    act(
+    binding(
         &[Char('r')],
         On::Drill,
         Does::Report,
         "report",
         "The report of the drill as the command line prints it; y copies it there.",
     ),
-    act(
+    binding(
         &[Char('c')],
         On::Drill,
         Does::Undo,
         "end the drill",
         "Prepares the command that ends the failure of a drill before its time.",
     ),
-    act(
+    binding(
         &[Char('c')],
         On::Drain,
         Does::Undo,
         "cancel drain",
         "Prepares the command that cancels the drain of the city.",
     ),
-    act(
+    binding(
         &[Char('Y')],
         On::Loss,
         Does::CopyPhases,
         "copy all",
         "Copies all phases with their times, as a table in Markdown.",
     ),
-    act(
+    binding(
         &[Char('u')],
         On::View("audit"),
         Does::Undo,
         "take back",
         "Prepares the command that takes back what the row is about.",
     ),
-    act(
+    binding(
         &[Char('E')],
         On::Plan,
-        Does::CarryOut,
+        Does::Execute,
         "carry out",
         "Asks the cluster for the right to change something, and then you, whether to carry out this plan.",
     ),
-    act(&[KeyPress::Enter], On::Lists, Does::Open, "key: open", "Looks closer at the row."),
-    act(
+    binding(&[KeyPress::Enter], On::Lists, Does::Open, "key: open", "Looks closer at the row."),
+    binding(
         &[Char('/')],
         On::Lists,
         Does::Filter,
         "filter",
         "Shows only rows, or lines of a text, that contain something; agents also site:X queue:X is:ready.",
     ),
-    act(&[Char('>'), KeyPress::Tab], On::Sorted, Does::Sort, "sort", "Sorts by the next column."),
-    act(&[Char('<')], On::Sorted, Does::Reverse, "reverse", "Turns the order round."),
-    act(
+    binding(
+        &[Char('>'), KeyPress::Tab],
+        On::Sorted,
+        Does::Sort,
+        "sort",
+        "Sorts by the next column.",
+    ),
+    binding(&[Char('<')], On::Sorted, Does::Reverse, "reverse", "Turns the order round."),
+    binding(
         &[Char('j'), KeyPress::Down],
         On::Lists,
         Does::Move(Step::Rows(1)),
         "down",
         "One row down.",
     ),
-    act(&[Char('k'), KeyPress::Up], On::Lists, Does::Move(Step::Rows(-1)), "up", "One row up."),
-    act(
+    binding(&[Char('k'), KeyPress::Up], On::Lists, Does::Move(Step::Rows(-1)), "up", "One row up."),
+    binding(
         &[Ctrl('d'), KeyPress::PageDown],
         On::Lists,
-        Does::Move(Step::Screens(1)),
+        Does::Move(Step::HalfScreens(1)),
         "further",
         "Half a screen down.",
     ),
-    act(
+    binding(
         &[Ctrl('u'), KeyPress::PageUp],
         On::Lists,
-        Does::Move(Step::Screens(-1)),
+        Does::Move(Step::HalfScreens(-1)),
         "back up",
         "Half a screen up.",
     ),
-    act(
+    binding(
         &[Char('g'), KeyPress::Home],
         On::Lists,
         Does::Move(Step::First),
         "first",
         "The first row.",
     ),
-    act(&[Char('G'), KeyPress::End], On::Lists, Does::Move(Step::Last), "last", "The last row."),
-    act(
+    binding(
+        &[Char('G'), KeyPress::End],
+        On::Lists,
+        Does::Move(Step::Last),
+        "last",
+        "The last row.",
+    ),
+    binding(
         &[Char('y')],
         On::Lists,
         Does::Copy,
@@ -228,121 +240,127 @@ pub(crate) const ACTIONS: &[Action] = &[
         "contacts",
         "Lists what happened to contacts, or to everything larger again.",
     ),
-    travel(&[Char('-')], Travel::Wider, "wider", "More time on the curve: up to 31 days."),
-    travel(&[Char('+')], Travel::Closer, "closer", "Less time: down to half an hour."),
+    travel(&[Char('-')], Travel::ZoomOut, "wider", "More time on the curve: up to 31 days."),
+    travel(&[Char('+')], Travel::ZoomIn, "closer", "Less time: down to half an hour."),
     // In lists and texts, `/` is shadowed by the filter binding.
-    act(
+    binding(
         &[Char('/'), Ctrl('f')],
         On::Anywhere,
         Does::Find,
         "find",
         "Looks for contacts, agents, queues, cities and codes: by the last digits of a number, a time (10:42), a name.",
     ),
-    act(
+    binding(
         &[Char('?')],
         On::Anywhere,
         Does::Help,
         "help",
         "The keys of this view and of the row, then all others, and every command.",
     ),
-    act(
+    binding(
         &[Char(':')],
         On::Anywhere,
         Does::Type,
         "command",
         "Takes any command of the command line, or the name of a view. Tab completes.",
     ),
-    act(
+    binding(
         &[Char('E')],
         On::Anywhere,
         Does::Elevate,
         "make changes",
         "Asks the cluster for the right to change something for a while: sessions are read-only.",
     ),
-    act(
+    binding(
         &[Char('z')],
         On::Anywhere,
         Does::Freeze,
         "freeze screen",
         "Freezes the screen, or resumes it.",
     ),
-    act(
+    binding(
         &[Ctrl('l')],
         On::Anywhere,
         Does::Redraw,
         "redraw",
         "Redraws the screen after something else wrote on it.",
     ),
-    act(
+    binding(
         &[Char('v')],
         On::Anywhere,
         Does::ShowOutcome,
         "outcome",
         "What the last command said, in full, or how far it is.",
     ),
-    act(
+    binding(
         &[KeyPress::Esc, KeyPress::Backspace, Char('h'), KeyPress::Left],
         On::Anywhere,
         Does::Back,
         "back",
         "Takes the filter away, then goes back to the view before, and at last to the first screen.",
     ),
-    act(
+    binding(
         &[Char('1')],
         On::Anywhere,
         Does::Go(0),
         "wallboard",
         "How the centre does, and what just happened.",
     ),
-    act(&[Char('2')], On::Anywhere, Does::Go(1), "cities", "Cities, with their nodes and agents."),
-    act(&[Char('3')], On::Anywhere, Does::Go(2), "queues", "Queues, and how they do."),
-    act(&[Char('4')], On::Anywhere, Does::Go(3), "agents", "Agents."),
-    act(&[Char('5')], On::Anywhere, Does::Go(4), "nodes", "Nodes, and how Raft does."),
-    act(
+    binding(
+        &[Char('2')],
+        On::Anywhere,
+        Does::Go(1),
+        "cities",
+        "Cities, with their nodes and agents.",
+    ),
+    binding(&[Char('3')], On::Anywhere, Does::Go(2), "queues", "Queues, and how they do."),
+    binding(&[Char('4')], On::Anywhere, Does::Go(3), "agents", "Agents."),
+    binding(&[Char('5')], On::Anywhere, Does::Go(4), "nodes", "Nodes, and how Raft does."),
+    binding(
         &[Char('6')],
         On::Anywhere,
         Does::Go(5),
         "operations",
         "What is running: drains, drills, closed queues, moves, nodes that join; below it the last drills.",
     ),
-    act(&[Char('7')], On::Anywhere, Does::Go(6), "alarms", "Current alarms."),
-    act(&[Char('8')], On::Anywhere, Does::Go(7), "audit", "Who did what."),
-    act(
+    binding(&[Char('7')], On::Anywhere, Does::Go(6), "alarms", "Current alarms."),
+    binding(&[Char('8')], On::Anywhere, Does::Go(7), "audit", "Who did what."),
+    binding(
         &[Char('q'), Ctrl('c')],
         On::Anywhere,
         Does::Quit,
         "quit",
         "Leaves the console. What you started continues in the cluster.",
     ),
-    act(
+    binding(
         &[Char('P')],
         On::Anywhere,
         Does::Pointer,
         "mouse",
         "The mouse chooses rows, and opens the one that is chosen; or it is left to the terminal, to select text.",
     ),
-    act(
+    binding(
         &[Char('W')],
         On::Anywhere,
         Does::Wall,
         "wall",
         "For a screen on the wall: nothing moves, and queues are read from four metres.",
     ),
-    act(
+    binding(
         &[Char('t')],
         On::Anywhere,
         Does::Timeline,
         "timeline",
         "What the first screen showed in the last hours, and what happened.",
     ),
-    act(
+    binding(
         &[Char('f')],
         On::Anywhere,
         Does::Failover,
         "failover",
         "The phases of the drill that runs, of the loss of a city, or else of the last drill, with their times.",
     ),
-    act(
+    binding(
         &[Ctrl('z')],
         On::Anywhere,
         Does::Stop,

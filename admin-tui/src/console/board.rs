@@ -8,7 +8,7 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 
 use super::long;
-use crate::cli::{AgentRow, LineRow, NodeRow, QueueRow, SiteRow};
+use crate::cli::{AgentRow, LinkRow, NodeRow, QueueRow, SiteRow};
 use crate::failure::Failure;
 use crate::output::{Freshness, incomplete, note_zone};
 
@@ -25,7 +25,7 @@ pub(crate) struct Board {
     pub alarms: Vec<stored::Alarm>,
     pub nodes: Vec<NodeRow>,
     pub sites: Vec<SiteRow>,
-    pub lines: Vec<LineRow>,
+    pub lines: Vec<LinkRow>,
     pub queues: Vec<QueueRow>,
     /// The requested window of agents. A request asks for either agents or contacts.
     pub agents: Vec<AgentRow>,
@@ -65,7 +65,7 @@ impl Board {
         note_zone(&cluster.time_zone);
         let nodes = NodeRow::all(cluster.nodes, &freshness);
         let sites = cluster.sites.into_iter().map(|site| SiteRow::of(site, &nodes, &freshness));
-        let lines = LineRow::all(cluster.lines, cluster.lines_shortened, &nodes, &freshness);
+        let lines = LinkRow::all(cluster.lines, cluster.lines_shortened, &nodes, &freshness);
         Ok(Self {
             at,
             epoch,
@@ -92,7 +92,7 @@ impl Board {
     /// # Errors
     ///
     /// As for [`of`](Self::of).
-    pub(crate) fn of_the_past(screen: api::Screen, at: Duration) -> Result<Self, Failure> {
+    pub(crate) fn historical(screen: api::Screen, at: Duration) -> Result<Self, Failure> {
         let api::Screen { freshness, cluster, queues } = screen;
         let answer = api::FollowResponse { freshness, cluster, queues, ..Default::default() };
         Ok(Self { is_past: true, ..Self::of(answer, at)? })
@@ -104,25 +104,25 @@ impl Board {
     }
 
     /// Returns the time since the snapshot arrived, or 0 for a historical snapshot.
-    fn since_ms(&self, now: Duration) -> u64 {
+    fn snapshot_age_ms(&self, now: Duration) -> u64 {
         let since = if self.is_past { Duration::ZERO } else { now.saturating_sub(self.at) };
         u64::try_from(since.as_millis()).unwrap_or(u64::MAX)
     }
 
     /// Estimates the current log time from the time since the snapshot arrived.
     pub(crate) fn now_ms(&self, now: Duration) -> u64 {
-        self.freshness.now_ms.saturating_add(self.since_ms(now))
+        self.freshness.now_ms.saturating_add(self.snapshot_age_ms(now))
     }
 
     /// Returns the log time up to which displayed waits keep growing. It stops soon after the last
     /// snapshot, since the contacts may no longer be waiting.
     pub(crate) fn holds_until_ms(&self, now: Duration) -> u64 {
-        self.freshness.now_ms.saturating_add(self.since_ms(now).min(CURRENT_MS_MAX))
+        self.freshness.now_ms.saturating_add(self.snapshot_age_ms(now).min(CURRENT_MS_MAX))
     }
 
     /// Returns the age of the data. `None` if the node has not reached a leader since it started.
     pub(crate) fn age_ms(&self, now: Duration) -> Option<u64> {
-        self.freshness.age_ms.map(|age| age.saturating_add(self.since_ms(now)))
+        self.freshness.age_ms.map(|age| age.saturating_add(self.snapshot_age_ms(now)))
     }
 
     /// Returns whether the snapshot is stale: it is too old, or there is no leader.

@@ -6,9 +6,9 @@ use ratatui::style::Style;
 /// The longest run of unchanged cells that is no more expensive to redraw than to skip with a
 /// cursor move.
 const GAP_MAX: usize = 6;
-/// If at least 1/`FEW_OF` of the cells change, they are drawn top to bottom instead of grouped by
+/// If at least 1/`FULL_REDRAW_DIVISOR` of the cells change, they are drawn top to bottom instead of grouped by
 /// style.
-const FEW_OF: usize = 8;
+const FULL_REDRAW_DIVISOR: usize = 8;
 
 /// Returns the cells to draw, ordered to minimise output.
 ///
@@ -19,7 +19,7 @@ pub(super) fn changes<'a>(shown: &Buffer, next: &'a Buffer) -> Vec<(u16, u16, &'
     // that cell is part of the emoji, and writing it later would erase the emoji.
     let is_covered = |(x, y, _): &(u16, u16, &Cell)| *x > 0 && next[(x - 1, *y)].cell_width() > 1;
     let (covered, mut changed): (Vec<_>, Vec<_>) = shown.diff_iter(next).partition(is_covered);
-    if changed.len() < next.content().len() / FEW_OF {
+    if changed.len() < next.content().len() / FULL_REDRAW_DIVISOR {
         let mut styles: Vec<Style> = Vec::new();
         changed.sort_by_cached_key(|(_, _, cell)| {
             let style = cell.style();

@@ -13,13 +13,13 @@ use super::update::{Effect, Message};
 use super::views::View;
 
 /// How long after the last failure the console suggests another.
-const OFFERS_AFTER: Duration = Duration::from_secs(20);
+const SUGGESTION_DELAY: Duration = Duration::from_secs(20);
 /// A loss that began this much earlier than the current one is a different loss.
-const ANOTHER_MS: u64 = 10_000;
+const DISTINCT_LOSS_GAP_MS: u64 = 10_000;
 
 /// A fault that the demo can inject into a site.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Mishap {
+pub enum DemoFault {
     /// The site's nodes are killed.
     Killed,
     /// The site is partitioned and enters island mode.
@@ -43,13 +43,13 @@ pub struct Story {
 #[derive(Clone, Debug)]
 pub struct Demonstration {
     /// Injects one fault per message, sequentially.
-    pub lose: mpsc::UnboundedSender<Mishap>,
+    pub lose: mpsc::UnboundedSender<DemoFault>,
     pub story: watch::Receiver<Option<Story>>,
 }
 
 /// A session's demo state.
 #[derive(Debug, Default)]
-pub(crate) struct Spectacle {
+pub(crate) struct DemoState {
     story: Option<Story>,
     /// The log time at which the narration began.
     began_ms: u64,
@@ -92,14 +92,14 @@ pub(super) fn take(model: &mut Model, story: Story, effects: &mut Vec<Effect>) {
 }
 
 /// Injects a fault, unless a site is still out of service.
-pub(super) fn lose(model: &mut Model, mishap: Mishap, effects: &mut Vec<Effect>) {
+pub(super) fn lose(model: &mut Model, mishap: DemoFault, effects: &mut Vec<Effect>) {
     match out(model) {
         Some(site) => model.say(tr!("{site} is still out", site)),
         None => {
             effects.push(Effect::Lose(mishap));
             model.say(match mishap {
-                Mishap::Killed => tr!("the leader's city is being killed …"),
-                Mishap::CutOff => tr!("the leader's city is being cut off …"),
+                DemoFault::Killed => tr!("the leader's city is being killed …"),
+                DemoFault::CutOff => tr!("the leader's city is being cut off …"),
             });
         }
     }
@@ -119,7 +119,7 @@ pub(super) fn offer(model: &mut Model) {
     let is_first = *model.view() == View::Wallboard && out(model).is_none();
     let now = model.now;
     let Some(spectacle) = &mut model.demonstration else { return };
-    let is_due = now.saturating_sub(spectacle.calm) >= OFFERS_AFTER && !spectacle.is_offered;
+    let is_due = now.saturating_sub(spectacle.calm) >= SUGGESTION_DELAY && !spectacle.is_offered;
     if is_due && is_free && is_first {
         spectacle.is_offered = true;
         model.say(tr!("Press K to lose a city, and see what becomes of its callers"));
@@ -137,5 +137,5 @@ pub(crate) fn told(model: &Model) -> Option<&Story> {
 /// loss's events only once there is a leader again.
 pub(super) fn is_outdated(model: &Model, course: &Course) -> bool {
     let began_ms = model.demonstration.as_ref().map_or(0, |spectacle| spectacle.began_ms);
-    told(model).is_some() && course.began_ms + ANOTHER_MS < began_ms
+    told(model).is_some() && course.began_ms + DISTINCT_LOSS_GAP_MS < began_ms
 }

@@ -20,7 +20,7 @@ const DIGITS: [[u8; ROWS]; 10] = [
     [0b111, 0b101, 0b111, 0b001, 0b111],
 ];
 /// The dash shown when there is no number.
-const NONE: [u8; ROWS] = [0, 0, 0b111, 0, 0];
+const DASH: [u8; ROWS] = [0, 0, 0b111, 0, 0];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Size {
@@ -46,7 +46,7 @@ pub(crate) fn digits(look: Look, number: Option<u64>, size: Size) -> Vec<String>
             let digits = number.to_string().into_bytes().into_iter();
             digits.map(|digit| DIGITS[usize::from(digit - b'0')]).collect()
         }
-        None => vec![NONE],
+        None => vec![DASH],
     };
     let points = |digit: &[u8; ROWS], row: usize| -> Vec<bool> {
         let row = digit.get(row).copied().unwrap_or(0);

@@ -7,18 +7,18 @@ use std::sync::OnceLock;
 pub(super) const EXPLAIN: &str = "explain";
 
 /// The process-wide function that explains a code.
-static EXPLAIN_BY: OnceLock<fn(&str) -> String> = OnceLock::new();
+static EXPLAINER: OnceLock<fn(&str) -> String> = OnceLock::new();
 
 /// Registers the function that returns the explanation of an error code, or a message that the code
 /// is unknown.
-pub fn explain_by(explain: fn(&str) -> String) {
+pub fn register_explainer(explain: fn(&str) -> String) {
     // Later calls register the same function, so they can be ignored.
-    _ = EXPLAIN_BY.set(explain);
+    _ = EXPLAINER.set(explain);
 }
 
 /// Returns the explanation if `line` is an `explain` command.
 pub(super) fn explained(line: &[String]) -> Option<String> {
     let [word, code] = line else { return None };
-    let explain = EXPLAIN_BY.get().filter(|_| word == EXPLAIN)?;
+    let explain = EXPLAINER.get().filter(|_| word == EXPLAIN)?;
     Some(explain(code))
 }

@@ -14,18 +14,18 @@ use stored::drill::NewLeader;
 use stored::event::Event;
 
 use crate::cli::drill_report;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::labels;
 use crate::output::incomplete;
 
 /// How far back to search for a loss.
-const LOOKED_BACK_MS: u64 = 24 * 3_600_000;
+const LOOKBACK_MS: u64 = 24 * 3_600_000;
 /// An election this close to a site's failure is attributed to that failure.
-const NEAR_MS: u64 = 10_000;
+const ELECTION_WINDOW_MS: u64 = 10_000;
 /// How long after a failure to search for the first offer. A later offer means only that there were
 /// no callers.
-const OFFER_WITHIN_MS: u64 = 60_000;
+const FIRST_OFFER_WINDOW_MS: u64 = 60_000;
 /// Events per page.
 const PAGE: u32 = 1_000;
 /// The maximum number of pages read per query.
@@ -90,7 +90,10 @@ impl Course {
     }
 
     /// Derives a site's most recent loss from events in chronological order.
-    fn of_events<'a>(site: &str, events: impl Iterator<Item = &'a api::PastEvent>) -> Option<Self> {
+    fn latest_loss<'a>(
+        site: &str,
+        events: impl Iterator<Item = &'a api::PastEvent>,
+    ) -> Option<Self> {
         let mut last: Option<Self> = None;
         let mut leader: Option<NewLeader> = None;
         for api::PastEvent { at_ms, event, .. } in events {
@@ -101,7 +104,7 @@ impl Course {
                     leader = Some(NewLeader { node, site: String::new(), at_ms, gap_ms });
                     if let Some(loss) = &mut last
                         && loss.leader.is_none()
-                        && at_ms <= loss.began_ms + NEAR_MS
+                        && at_ms <= loss.began_ms + ELECTION_WINDOW_MS
                     {
                         loss.leader = leader.clone();
                     }
@@ -110,7 +113,7 @@ impl Course {
                     let state = labels::site_state(changed.state.as_ref());
                     let is_new = last.as_ref().is_none_or(|loss| loss.active_ms.is_some());
                     if matches!(state, "suspect" | "lost") && is_new {
-                        let near = |leader: &NewLeader| at_ms <= leader.at_ms + NEAR_MS;
+                        let near = |leader: &NewLeader| at_ms <= leader.at_ms + ELECTION_WINDOW_MS;
                         let leader = leader.clone().filter(near);
                         // The new leader detects the failure, but it began when the old leader
                         // stopped responding.
@@ -141,7 +144,10 @@ impl Course {
     }
 
     /// Derives a site's most recent drain from events in chronological order.
-    fn of_drain<'a>(site: &str, events: impl Iterator<Item = &'a api::PastEvent>) -> Option<Self> {
+    fn latest_drain<'a>(
+        site: &str,
+        events: impl Iterator<Item = &'a api::PastEvent>,
+    ) -> Option<Self> {
         let mut last: Option<Self> = None;
         let mut leader: Option<NewLeader> = None;
         for api::PastEvent { at_ms, event, .. } in events {
@@ -156,7 +162,7 @@ impl Course {
                     let is_new = last.as_ref().is_none_or(|drain| drain.active_ms.is_some());
                     if matches!(state, "draining" | "drained") && is_new {
                         // Leadership leaves the site just before the drain.
-                        let near = |leader: &NewLeader| at_ms <= leader.at_ms + NEAR_MS;
+                        let near = |leader: &NewLeader| at_ms <= leader.at_ms + ELECTION_WINDOW_MS;
                         let leader = leader.clone().filter(near);
                         let began_ms = leader.as_ref().map_or(at_ms, |leader| leader.at_ms);
                         let site = site.to_owned();
@@ -188,7 +194,7 @@ impl Course {
 
 /// Reads the phases so far from the cluster.
 pub(super) fn read(
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     loss: &Loss,
     now_ms: u64,
 ) -> Result<Course, Failure> {
@@ -232,9 +238,9 @@ async fn read_events(
     now_ms: u64,
 ) -> Result<Option<Course>, ClientError> {
     let mut request = api::ListEventsRequest {
-        from_ms: now_ms.saturating_sub(LOOKED_BACK_MS),
+        from_ms: now_ms.saturating_sub(LOOKBACK_MS),
         // Include events that occur during the read.
-        to_ms: now_ms + NEAR_MS,
+        to_ms: now_ms + ELECTION_WINDOW_MS,
         kinds: vec![Kind::Cluster.into()],
         size: PAGE,
         before: None,
@@ -246,12 +252,12 @@ async fn read_events(
         let page = client.events(&request).await?;
         events.extend(page.events);
         found = match loss {
-            Loss::Drain(_) => Course::of_drain(site, events.iter().rev()),
-            _ => Course::of_events(site, events.iter().rev()),
+            Loss::Drain(_) => Course::latest_drain(site, events.iter().rev()),
+            _ => Course::latest_loss(site, events.iter().rev()),
         };
         let oldest_ms = events.last().map_or(0, |event| event.at_ms);
         // Read a little further back, since the election may precede the recorded loss.
-        let is_whole = |loss: &Course| oldest_ms + NEAR_MS < loss.began_ms;
+        let is_whole = |loss: &Course| oldest_ms + ELECTION_WINDOW_MS < loss.began_ms;
         request.before = page.next;
         if request.before.is_none() || found.as_ref().is_some_and(is_whole) {
             break;
@@ -283,7 +289,7 @@ async fn first_offer(
             _ => false,
         };
     let (mut begin_ms, mut length_ms) = (from_ms, 1_000);
-    while begin_ms <= now_ms.min(from_ms + OFFER_WITHIN_MS) {
+    while begin_ms <= now_ms.min(from_ms + FIRST_OFFER_WINDOW_MS) {
         let mut request = api::ListEventsRequest {
             from_ms: begin_ms,
             to_ms: begin_ms + length_ms,
@@ -343,7 +349,7 @@ mod tests {
             at(104_000, site("lviv", State::Suspect(Suspect {}))),
             at(160_000, site("kyiv", State::Returning(Returning { until_ms: None }))),
         ];
-        let course = Course::of_events("kyiv", events.iter()).expect("a loss");
+        let course = Course::latest_loss("kyiv", events.iter()).expect("a loss");
         assert_eq!((course.began_ms, course.suspect_ms), (100_000, Some(100_500)));
         assert_eq!((course.lost_ms, course.returning_ms), (Some(103_000), Some(160_000)));
         assert_eq!(course.leader.map(|leader| (leader.node, leader.gap_ms)), Some((3, 480)));
@@ -359,10 +365,10 @@ mod tests {
             at(90_000, site("lviv", State::Suspect(Suspect {}))),
             at(92_500, site("lviv", State::Lost(Lost {}))),
         ];
-        let course = Course::of_events("lviv", events.iter()).expect("a loss");
+        let course = Course::latest_loss("lviv", events.iter()).expect("a loss");
         assert_eq!((course.began_ms, course.lost_ms), (90_000, Some(92_500)));
         assert_eq!((course.leader, course.active_ms), (None, None));
-        assert_eq!(Course::of_events("dnipro", events.iter()), None);
+        assert_eq!(Course::latest_loss("dnipro", events.iter()), None);
     }
 
     #[test]
@@ -375,9 +381,9 @@ mod tests {
             at(50_300, site("kyiv", State::Draining(Draining {}))),
             at(61_000, site("kyiv", State::Drained(Drained {}))),
         ];
-        let course = Course::of_drain("kyiv", events.iter()).expect("a drain");
+        let course = Course::latest_drain("kyiv", events.iter()).expect("a drain");
         assert_eq!((course.began_ms, course.drained_ms), (50_000, Some(61_000)));
         assert_eq!(course.leader.map(|leader| leader.node), Some(2));
-        assert_eq!(Course::of_drain("lviv", events.iter()), None);
+        assert_eq!(Course::latest_drain("lviv", events.iter()), None);
     }
 }

@@ -25,20 +25,20 @@ use super::update::Message;
 /// The timeout for each snapshot, including the first.
 const ANSWER_WITHIN: Duration = Duration::from_secs(3);
 /// The maximum interval between a node's snapshots.
-const ANSWERS_EVERY: Duration = Duration::from_secs(1);
+const SNAPSHOT_INTERVAL: Duration = Duration::from_secs(1);
 /// How long after a snapshot to start probing the node's liveness. An idle cluster sends only one
 /// snapshot per second, which would detect a failure too late. Not used on links whose response
 /// time is this long.
-const QUIET_MAX: Duration = Duration::from_millis(500);
+const PROBE_DELAY: Duration = Duration::from_millis(500);
 /// The minimum time by which a response may be late before the node is probed. Slow links get
 /// longer.
-const LATE_MAX: Duration = Duration::from_millis(200);
+const LATENESS_GRACE: Duration = Duration::from_millis(200);
 /// How long to stay with a node that has no quorum before trying another.
 const PATIENCE: Duration = Duration::from_secs(2);
 /// The retry delay when no node responds.
-const PAUSE: Duration = Duration::from_millis(250);
+const RETRY_DELAY: Duration = Duration::from_millis(250);
 /// The retry delay when the nodes deny access, which takes an administrator to fix.
-const BARRED_PAUSE: Duration = Duration::from_secs(5);
+const DENIED_RETRY_DELAY: Duration = Duration::from_secs(5);
 
 /// Sends snapshots to the session until it closes. `begun` is the start of the session.
 ///
@@ -61,41 +61,43 @@ pub(super) async fn follow(
         let others: Vec<_> = (1..all.len()).map(|step| &all[(at + step) % all.len()]).collect();
         // On a link so slow that all nodes appear unresponsive, wait for the last one.
         let rivals: &[_] = if failed + 1 < all.len() { &others[..] } else { &[] };
-        let source = Source { node, others: &others, rivals };
+        let source = FeedSource { node, others: &others, rivals };
         let left =
-            follow_one(source, &mut further, &mut took, begun, &mut wanted, &told, &nodes).await;
+            follow_node(source, &mut further, &mut took, begun, &mut wanted, &told, &nodes).await;
         let (why, bars) = match left {
-            Left::Closed => return None,
-            Left::Broken { error: Some(error @ ClientError::KeyNotGood { .. }), .. } => {
+            SwitchReason::Closed => return None,
+            SwitchReason::Broken {
+                error: Some(error @ ClientError::KeyNotGood { .. }), ..
+            } => {
                 return Some(error);
             }
-            Left::Alone(island) => {
-                let source = Source { node: &island, others: &[], rivals: &[] };
+            SwitchReason::Alone(island) => {
+                let source = FeedSource { node: &island, others: &[], rivals: &[] };
                 let mut none = 0;
                 let followed =
-                    follow_one(source, &mut none, &mut took, begun, &mut wanted, &told, &nodes);
+                    follow_node(source, &mut none, &mut took, begun, &mut wanted, &told, &nodes);
                 let left = tokio::select! {
                     left = followed => Some(left),
-                    () = until_heard(&nodes) => None,
+                    () = wait_for_quorum(&nodes) => None,
                 };
                 nodes.leave_island();
-                if let Some(Left::Closed) = left {
+                if let Some(SwitchReason::Closed) = left {
                     return None;
                 }
                 continue;
             }
-            Left::Better(steps) => {
+            SwitchReason::QuorumAt(steps) => {
                 at += steps;
                 failed = 0;
                 continue;
             }
-            Left::Learned => {
+            SwitchReason::NodesChanged => {
                 let now = nodes.all();
                 at = now.iter().position(|(other, _)| *other == node.0).unwrap_or_default();
                 all = now;
                 continue;
             }
-            Left::Silent { told_anything, steps } => {
+            SwitchReason::Silent { told_anything, steps } => {
                 failed = if told_anything { 1 } else { failed + 1 };
                 at += steps;
                 let (silent, asked) = (named(&node.0), named(&all[at % all.len()].0));
@@ -105,7 +107,7 @@ pub(super) async fn follow(
                 }
                 continue;
             }
-            Left::Broken { told_anything, error } => {
+            SwitchReason::Broken { told_anything, error } => {
                 failed = if told_anything { 1 } else { failed + 1 };
                 let bars = matches!(error, Some(ClientError::NotPermitted { .. }));
                 let why = error.map_or_else(
@@ -124,7 +126,7 @@ pub(super) async fn follow(
             if told.send(Message::Silent { why, bars }).await.is_err() {
                 return None;
             }
-            sleep(if bars { BARRED_PAUSE } else { PAUSE }).await;
+            sleep(if bars { DENIED_RETRY_DELAY } else { RETRY_DELAY }).await;
         }
     }
 }
@@ -136,7 +138,7 @@ fn named(endpoint: &str) -> &str {
 
 /// The node being followed, and its alternatives.
 #[derive(Clone, Copy)]
-struct Source<'a> {
+struct FeedSource<'a> {
     node: &'a (String, Channel),
     /// All other nodes, in failover order.
     others: &'a [&'a (String, Channel)],
@@ -144,50 +146,50 @@ struct Source<'a> {
     rivals: &'a [&'a (String, Channel)],
 }
 
-impl Source<'_> {
+impl FeedSource<'_> {
     /// Waits for `answer`, probing the node's liveness once `patience` has elapsed.
     async fn answer<T>(
         self,
         patience: Duration,
         answer: impl Future<Output = Result<T, ClientError>>,
-    ) -> Result<T, Gone> {
+    ) -> Result<T, NoResponse> {
         tokio::select! {
             biased;
-            answer = answer => answer.map_err(|error| Gone::Broken(Some(error))),
-            other = until_silent(self.node, self.rivals, patience) => Err(Gone::Silent(other + 1)),
-            () = sleep(ANSWER_WITHIN) => Err(Gone::Broken(None)),
+            answer = answer => answer.map_err(|error| NoResponse::Broken(Some(error))),
+            other = until_silent(self.node, self.rivals, patience) => Err(NoResponse::Silent(other + 1)),
+            () = sleep(ANSWER_WITHIN) => Err(NoResponse::Broken(None)),
         }
     }
 }
 
 /// Why no response arrived.
-enum Gone {
+enum NoResponse {
     /// The request failed, or timed out if `None`.
     Broken(Option<ClientError>),
     /// The node is unresponsive, but the node at this offset responds.
     Silent(usize),
 }
 
-impl Gone {
-    fn left(self, told_anything: bool) -> Left {
+impl NoResponse {
+    fn left(self, told_anything: bool) -> SwitchReason {
         match self {
-            Self::Broken(error) => Left::Broken { told_anything, error },
-            Self::Silent(steps) => Left::Silent { told_anything, steps },
+            Self::Broken(error) => SwitchReason::Broken { told_anything, error },
+            Self::Silent(steps) => SwitchReason::Silent { told_anything, steps },
         }
     }
 }
 
 /// Why the feed stopped following a node.
-enum Left {
+enum SwitchReason {
     /// The session has closed.
     Closed,
     /// This node has no quorum, but the node at this offset does. 0 means reconnecting to this node
     /// for a fresh snapshot.
-    Better(usize),
+    QuorumAt(usize),
     /// No node has a quorum, and this island is serving.
     Alone((String, Channel)),
     /// The set of nodes has changed.
-    Learned,
+    NodesChanged,
     /// This node is unresponsive, but the node at offset `steps` responds.
     Silent { told_anything: bool, steps: usize },
     Broken {
@@ -197,20 +199,20 @@ enum Left {
     },
 }
 
-async fn follow_one(
-    mut source: Source<'_>,
+async fn follow_node(
+    mut source: FeedSource<'_>,
     further: &mut usize,
     took: &mut Duration,
     begun: Instant,
     wanted: &mut watch::Receiver<api::FollowRequest>,
     told: &mpsc::Sender<Message>,
     nodes: &Nodes,
-) -> Left {
+) -> SwitchReason {
     let first = wanted.borrow_and_update().clone();
     // When the pending request was sent, if there is one.
     let mut asked_at = Some(Instant::now());
     let opened = Boards::open(source.node.1.clone(), first);
-    let mut boards = match source.answer(LATE_MAX.max(2 * *took), opened).await {
+    let mut boards = match source.answer(LATENESS_GRACE.max(2 * *took), opened).await {
         Ok(boards) => boards,
         Err(gone) => return gone.left(false),
     };
@@ -218,17 +220,17 @@ async fn follow_one(
     let mut heard: Option<Instant> = None;
     let mut old_since: Option<Instant> = None;
     loop {
-        let usual = LATE_MAX.max(2 * *took);
+        let usual = LATENESS_GRACE.max(2 * *took);
         let patience = match asked_at {
             Some(at) => usual.saturating_sub(at.elapsed()),
-            None if *took < QUIET_MAX => QUIET_MAX,
-            None => ANSWERS_EVERY + usual,
+            None if *took < PROBE_DELAY => PROBE_DELAY,
+            None => SNAPSHOT_INTERVAL + usual,
         };
         let answer = tokio::select! {
             biased;
             changed = wanted.changed() => {
                 if changed.is_err() {
-                    return Left::Closed;
+                    return SwitchReason::Closed;
                 }
                 boards.look_at(wanted.borrow_and_update().clone());
                 asked_at = asked_at.or(Some(Instant::now()));
@@ -243,7 +245,7 @@ async fn follow_one(
         // This process was suspended or its terminal blocked, so more stale snapshots may be
         // buffered.
         if heard.is_some_and(|at| at.elapsed() > ANSWER_WITHIN) {
-            return Left::Better(0);
+            return SwitchReason::QuorumAt(0);
         }
         heard = Some(Instant::now());
         // The link has proved to work, so a later lack of response is the node's fault.
@@ -257,10 +259,10 @@ async fn follow_one(
         let has_learned = nodes.learn(&answer);
         let (answer, at) = (Box::new(answer), begun.elapsed());
         if told.send(Message::Told { answer, at }).await.is_err() {
-            return Left::Closed;
+            return SwitchReason::Closed;
         }
         if has_learned {
-            return Left::Learned;
+            return SwitchReason::NodesChanged;
         }
         if old_since.is_some_and(|since| since.elapsed() >= PATIENCE) {
             // Other nodes at the same site may be partitioned too, so probe a different node each
@@ -268,13 +270,13 @@ async fn follow_one(
             if !source.others.is_empty() {
                 let step = *further % source.others.len();
                 *further = step + 1;
-                if hears_a_leader(&source.others[step].1).await {
-                    return Left::Better(step + 1);
+                if has_leader_contact(&source.others[step].1).await {
+                    return SwitchReason::QuorumAt(step + 1);
                 }
             }
             let are_all_asked = *further >= source.others.len();
             if are_all_asked && let Some(island) = nodes.find_island().await {
-                return Left::Alone(island);
+                return SwitchReason::Alone(island);
             }
             old_since = Some(Instant::now());
         }
@@ -282,23 +284,23 @@ async fn follow_one(
 }
 
 /// Waits until any member has a quorum again.
-async fn until_heard(nodes: &Nodes) {
+async fn wait_for_quorum(nodes: &Nodes) {
     loop {
         sleep(PATIENCE).await;
         for (_, channel) in nodes.all() {
-            if hears_a_leader(&channel).await {
+            if has_leader_contact(&channel).await {
                 return;
             }
         }
     }
 }
 
-async fn hears_a_leader(channel: &Channel) -> bool {
+async fn has_leader_contact(channel: &Channel) -> bool {
     let look = async {
         let mut boards = Boards::open(channel.clone(), api::FollowRequest::default()).await?;
         boards.next().await
     };
-    matches!(timeout(PAUSE, look).await, Ok(Ok(answer)) if is_current(&answer))
+    matches!(timeout(RETRY_DELAY, look).await, Ok(Ok(answer)) if is_current(&answer))
 }
 
 #[cfg(test)]

@@ -6,8 +6,8 @@ use language::{fixed, tr};
 
 use super::board::Board;
 use super::theme::Tone;
-use crate::cli::{LineRow, SiteRow};
-use crate::output::{duration, in_steps, percent};
+use crate::cli::{LinkRow, SiteRow};
+use crate::output::{duration, percent, round_for_display};
 
 /// The highest acceptable abandon rate, in thousandths. This is a common industry target.
 const ABANDONED_PER_MILLE_MAX: u64 = 50;
@@ -17,7 +17,7 @@ const OCCUPANCY_PER_MILLE_MAX: u64 = 850;
 /// The length of the nodes' statistics intervals.
 const INTERVAL_MS: u64 = acd::limits::INTERVAL.0;
 
-pub(crate) const FIGURES: usize = 6;
+pub(crate) const KPI_COUNT: usize = 6;
 /// The index of the sites KPI.
 pub(crate) const CITIES: usize = 5;
 
@@ -59,7 +59,7 @@ impl Figure {
     }
 }
 
-fn above(value: Option<u64>, max: u64) -> Tone {
+fn threshold_tone(value: Option<u64>, max: u64) -> Tone {
     match value {
         Some(value) if value > max.saturating_mul(2) => Tone::Critical,
         Some(value) if value > max => Tone::Warning,
@@ -68,7 +68,7 @@ fn above(value: Option<u64>, max: u64) -> Tone {
 }
 
 /// Computes the KPIs over all queues and sites.
-pub(crate) fn figures(board: &Board) -> [Figure; FIGURES] {
+pub(crate) fn figures(board: &Board) -> [Figure; KPI_COUNT] {
     let (mut now, mut before) = (QueueCounters::default(), QueueCounters::default());
     let (mut targets, mut weights) = (0, 0);
     let (mut waiting, mut in_time) = (0, 0);
@@ -79,7 +79,7 @@ pub(crate) fn figures(board: &Board) -> [Figure; FIGURES] {
         let weight = u64::from(interval.offered) + 1;
         targets += u64::from(queue.target.percent) * weight;
         weights += weight;
-        waiting += u64::from(queue.all_waiting());
+        waiting += u64::from(queue.total_waiting());
         in_time += u64::from(previous.answered) * queue.target.within_ms;
     }
     // Little's law: at this answer rate, this many contacts can wait and still meet the service
@@ -104,7 +104,7 @@ pub(crate) fn figures(board: &Board) -> [Figure; FIGURES] {
     let abandoned = lately.abandon_rate();
     let abandoned_tone = match abandoned.of < u64::from(JUDGED_MIN) {
         true => Tone::Dim,
-        false => above(abandoned.per_mille(), ABANDONED_PER_MILLE_MAX),
+        false => threshold_tone(abandoned.per_mille(), ABANDONED_PER_MILLE_MAX),
     };
     // Count only sites in service: agents elsewhere cannot take any load.
     let in_service: Vec<_> = board.sites.iter().filter(|site| site.serves()).collect();
@@ -115,7 +115,7 @@ pub(crate) fn figures(board: &Board) -> [Figure; FIGURES] {
     let occupancy = Ratio::new(busy, busy + free);
     let serve = in_service.len() as u64;
     let cities = board.sites.len() as u64;
-    let has_broken_line = board.lines.iter().any(LineRow::is_broken);
+    let has_broken_line = board.lines.iter().any(LinkRow::is_broken);
     [
         Figure::new(
             tr!("service level"),
@@ -127,7 +127,7 @@ pub(crate) fn figures(board: &Board) -> [Figure; FIGURES] {
         Figure::new(
             tr!("longest wait"),
             Some(longest.map_or(0, |(wait, ..)| wait)),
-            duration(longest.map_or(0, |(wait, ..)| in_steps(wait))),
+            duration(longest.map_or(0, |(wait, ..)| round_for_display(wait))),
             match longest {
                 Some((_, within, queue)) => {
                     tr!("at most {wait} in {queue}", wait = duration(within), queue)
@@ -147,7 +147,7 @@ pub(crate) fn figures(board: &Board) -> [Figure; FIGURES] {
             match before.answered {
                 _ if board.queues.iter().any(|queue| queue.unserved > 0) => Tone::Critical,
                 0 => Tone::Good,
-                _ => above(Some(waiting), can_wait.max(1)),
+                _ => threshold_tone(Some(waiting), can_wait.max(1)),
             },
         ),
         Figure::new(

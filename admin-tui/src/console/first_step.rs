@@ -5,7 +5,7 @@ use language::{Advice, tr};
 
 use super::keys::carry_out;
 use super::model::{Entry, Model};
-use super::navigation::refuse_without_row;
+use super::navigation::reject_without_row;
 use super::text_input::TextInput;
 use super::update::Effect;
 use super::view;
@@ -36,10 +36,10 @@ pub(crate) fn of(model: &Model, alarm: &str) -> Option<String> {
 /// Starts the recommended command for the selected alarm, with the usual plan and confirmation.
 pub(super) fn prepare(model: &mut Model, effects: &mut Vec<Effect>) {
     let alarm = match model.view() {
-        View::Wallboard => view::chosen_alarm(model),
+        View::Wallboard => view::selected_alarm(model),
         _ => model.selected(),
     };
-    let Some(alarm) = alarm else { return refuse_without_row(model) };
+    let Some(alarm) = alarm else { return reject_without_row(model) };
     let Some(line) = of(model, &alarm) else {
         return model.refuse(tr!("this release does not know such alarms"));
     };

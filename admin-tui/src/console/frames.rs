@@ -9,9 +9,9 @@ use super::views::View;
 
 /// Returns the interval between routine frames. Lists with a running timer in every row would
 /// otherwise saturate a slow link.
-fn frame_every(view: &View) -> Duration {
+fn frame_interval(view: &View) -> Duration {
     match view {
-        // Applies only when no snapshot arrives; see `board_drawn_after`.
+        // Applies only when no snapshot arrives; see `snapshot_redraw_delay`.
         View::Wallboard => Duration::from_millis(3_500),
         View::Wall => Duration::from_millis(1_250),
         View::Agents => Duration::from_secs(1),
@@ -20,7 +20,7 @@ fn frame_every(view: &View) -> Duration {
 }
 
 /// Returns how old a snapshot on screen can get before the next is drawn.
-pub(super) fn age_up_to(view: &View) -> Duration {
+pub(super) fn snapshot_age_max(view: &View) -> Duration {
     match view {
         View::Wallboard => Duration::from_secs(3),
         View::Wall => Duration::from_secs(1),
@@ -33,7 +33,7 @@ pub(super) fn age_up_to(view: &View) -> Duration {
 ///
 /// Snapshots arrive every second, so the wallboard draws every third and the wall display draws
 /// each, while it is still fresh.
-fn board_drawn_after(view: &View) -> Option<Duration> {
+fn snapshot_redraw_delay(view: &View) -> Option<Duration> {
     match view {
         View::Wallboard => Some(Duration::from_millis(2_750)),
         View::Wall => Some(Duration::from_millis(900)),
@@ -44,35 +44,35 @@ fn board_drawn_after(view: &View) -> Option<Duration> {
 /// A session's frame scheduler. Like the rest of the core it has no clock: times are relative to
 /// the start of the session.
 #[derive(Default)]
-pub(super) struct Frames {
+pub(super) struct FrameScheduler {
     /// When the last frame was drawn.
     last: Duration,
-    next: Next,
+    next: NextFrame,
 }
 
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-enum Next {
+enum NextFrame {
     /// Nothing has changed since the last frame.
     AfterChange,
     /// Draw after the routine interval.
-    InTurn,
+    Throttled,
     #[default]
-    AtOnce,
+    Immediate,
 }
 
-impl Frames {
+impl FrameScheduler {
     /// Returns when the next frame is due, or `None` if nothing has changed.
     pub(super) fn next_at(&self, view: &View) -> Option<Duration> {
         match self.next {
-            Next::AfterChange => None,
-            Next::InTurn => Some(self.last + frame_every(view)),
-            Next::AtOnce => Some(self.last),
+            NextFrame::AfterChange => None,
+            NextFrame::Throttled => Some(self.last + frame_interval(view)),
+            NextFrame::Immediate => Some(self.last),
         }
     }
 
     /// Records that a frame was drawn.
     pub(super) fn drawn(&mut self, now: Duration) {
-        (self.last, self.next) = (now, Next::AfterChange);
+        (self.last, self.next) = (now, NextFrame::AfterChange);
     }
 
     /// Applies a message to the model and schedules the next frame.
@@ -82,10 +82,11 @@ impl Frames {
         now: Duration,
         message: Message,
     ) -> Vec<Effect> {
-        let (is_awaited, before) = (self.is_awaited(model, now, &message), News::of(model));
+        let (is_awaited, before) = (self.is_awaited(model, now, &message), UrgentState::of(model));
         let effects = update(model, now, message);
-        let is_urgent = is_awaited || News::of(model) != before;
-        self.next = self.next.max(if is_urgent { Next::AtOnce } else { Next::InTurn });
+        let is_urgent = is_awaited || UrgentState::of(model) != before;
+        self.next =
+            self.next.max(if is_urgent { NextFrame::Immediate } else { NextFrame::Throttled });
         effects
     }
 
@@ -108,7 +109,7 @@ impl Frames {
             | Message::Story(_)
             | Message::Noted(_) => true,
             Message::Tick => false,
-            Message::Told { .. } if model.board().is_some() => board_drawn_after(model.view())
+            Message::Told { .. } if model.board().is_some() => snapshot_redraw_delay(model.view())
                 .is_some_and(|after| now.saturating_sub(self.last) >= after),
             _ => model.board().is_none(),
         }
@@ -117,7 +118,7 @@ impl Frames {
 
 /// The state whose changes are drawn immediately.
 #[derive(PartialEq)]
-struct News {
+struct UrgentState {
     /// Alarms, and whether each is critical.
     alarms: Vec<(String, bool)>,
     /// Each site's state, and whether it is unreachable.
@@ -127,7 +128,7 @@ struct News {
     rest: [bool; 6],
 }
 
-impl News {
+impl UrgentState {
     fn of(model: &Model) -> Self {
         let board = model.board();
         let alarms = board.into_iter().flat_map(|board| &board.alarms);

@@ -3,12 +3,12 @@
 use super::theme::Look;
 
 /// Block characters from one to eight eighths of a cell.
-const STEPS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
+const BLOCKS: [char; 8] = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
 
 /// Renders a sparkline with one cell per value, given in thousandths. `None` leaves a gap.
 pub(crate) fn curve(look: Look, shares: impl IntoIterator<Item = Option<u64>>) -> String {
     let step = |share: u64| match (look.unicode, share.min(1_000) as usize) {
-        (true, share) => STEPS[share * (STEPS.len() - 1) / 1_000],
+        (true, share) => BLOCKS[share * (BLOCKS.len() - 1) / 1_000],
         // Without Unicode, use the digits 0 to 9.
         (false, share) => char::from(b'0' + (share * 9 / 1_000) as u8),
     };
@@ -27,7 +27,7 @@ pub(crate) fn chart(look: Look, shares: &[Option<u64>], target: u64, lines: u64)
             (0, true) if line == marked => '─',
             (0, false) if line == marked => '-',
             (0, _) => ' ',
-            (filled, true) => STEPS[filled - 1],
+            (filled, true) => BLOCKS[filled - 1],
             (_, false) => '#',
         }
     };

@@ -6,16 +6,16 @@ use std::time::Duration;
 use proto::api::v1 as api;
 
 use crate::cli::QueueRow;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::Failure;
 use crate::output::QueueCounters;
 
 /// The number of intervals to read, enough for the longest sparkline.
-pub(crate) const QUARTERS: u16 = 32;
+pub(crate) const INTERVAL_COUNT: u16 = 32;
 /// The refresh interval. The dashboard snapshot itself covers the last two intervals.
-const READ_AGAIN: Duration = Duration::from_secs(300);
+const REFRESH_INTERVAL: Duration = Duration::from_secs(300);
 /// The retry delay after a failed report.
-const TRY_AGAIN: Duration = Duration::from_secs(10);
+const RETRY_DELAY: Duration = Duration::from_secs(10);
 const QUARTER_MS: u64 = acd::limits::INTERVAL.0;
 
 /// The most recent service level report.
@@ -35,8 +35,8 @@ impl Hours {
         if now < self.due && self.reaches(until_ms) {
             return None;
         }
-        (self.due, self.last) = (now + READ_AGAIN, until_ms / QUARTER_MS);
-        Some(until_ms.saturating_sub(u64::from(QUARTERS) * QUARTER_MS))
+        (self.due, self.last) = (now + REFRESH_INTERVAL, until_ms / QUARTER_MS);
+        Some(until_ms.saturating_sub(u64::from(INTERVAL_COUNT) * QUARTER_MS))
     }
 
     /// Returns whether the requested report ends in the interval that contains `until_ms`.
@@ -45,8 +45,8 @@ impl Hours {
     }
 
     /// Schedules a retry after a failed report. The node may have been busy with another report.
-    pub(crate) fn miss(&mut self, now: Duration) {
-        self.due = now + TRY_AGAIN;
+    pub(crate) fn schedule_retry(&mut self, now: Duration) {
+        self.due = now + RETRY_DELAY;
     }
 
     /// Stores a report of queues by 15-minute interval.
@@ -76,7 +76,7 @@ impl Hours {
 
 /// Reads the queues' statistics by 15-minute interval, up to `to_ms` or, if `None`, now.
 pub(super) fn read(
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     from_ms: u64,
     to_ms: Option<u64>,
 ) -> Result<Vec<api::ReportRow>, Failure> {

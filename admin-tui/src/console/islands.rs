@@ -6,10 +6,10 @@ use std::time::Duration;
 use super::model::Model;
 use super::update::Effect;
 use super::views::View;
-use crate::cli::{GivenBackRow, IslandRow, Islands, is_about_island};
+use crate::cli::{IslandRow, Islands, MergeRow, is_island_alarm};
 
 /// The polling interval.
-const READ_AGAIN: Duration = Duration::from_secs(2);
+const POLL_INTERVAL: Duration = Duration::from_secs(2);
 
 /// The most recent island status.
 #[derive(Debug, Default)]
@@ -27,7 +27,7 @@ impl KnownIslands {
     }
 
     /// Returns the completed merges, newest first.
-    pub(crate) fn past(&self) -> &[GivenBackRow] {
+    pub(crate) fn past(&self) -> &[MergeRow] {
         &self.told.past
     }
 
@@ -37,7 +37,7 @@ impl KnownIslands {
     }
 
     /// Returns the island whose snapshots have this epoch.
-    pub(crate) fn whose_board(&self, epoch: u64) -> Option<&IslandRow> {
+    pub(crate) fn island_for_epoch(&self, epoch: u64) -> Option<&IslandRow> {
         self.told.now.iter().find(|island| island.number == epoch)
     }
 
@@ -49,12 +49,12 @@ impl KnownIslands {
 /// Polls for islands if one may exist and a poll is due.
 pub(super) fn ask(model: &mut Model, effects: &mut Vec<Effect>) {
     let may_be = model.board().is_some_and(|board| {
-        board.alarms.iter().any(|alarm| is_about_island(&alarm.id))
+        board.alarms.iter().any(|alarm| is_island_alarm(&alarm.id))
             || !board.freshness.hears_a_leader()
     });
     let is_of_interest = may_be || *model.view() == View::Operations;
     let (now, islands) = (model.now, &mut model.islands);
-    let is_due = islands.asked_at.is_none_or(|at| now.saturating_sub(at) >= READ_AGAIN);
+    let is_due = islands.asked_at.is_none_or(|at| now.saturating_sub(at) >= POLL_INTERVAL);
     if (is_of_interest || !islands.told.now.is_empty()) && is_due && !islands.is_awaited {
         (islands.asked_at, islands.is_awaited) = (Some(now), true);
         effects.push(Effect::ReadIslands);

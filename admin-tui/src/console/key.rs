@@ -94,7 +94,7 @@ pub(crate) struct Keyboard {
 }
 
 /// The maximum length of an escape sequence, such as a mouse report.
-const CODE_MAX: usize = 24;
+const ESCAPE_SEQUENCE_MAX: usize = 24;
 
 impl Keyboard {
     /// Like [`KeyPress::of`], but also returns `None` in the middle of a sequence.
@@ -105,11 +105,11 @@ impl Keyboard {
                 let code = format!("{code}{c}");
                 // Parameter and intermediate bytes continue the sequence.
                 let goes_on = code == "[" || (' '..='?').contains(&c);
-                if goes_on && code.len() < CODE_MAX {
+                if goes_on && code.len() < ESCAPE_SEQUENCE_MAX {
                     self.code = Some(code);
                     return None;
                 }
-                Some((coded(&code)?, None))
+                Some((decode_escape(&code)?, None))
             }
             _ => {
                 self.code = (key == KeyPress::Esc && second.is_none()).then(String::new);
@@ -121,7 +121,7 @@ impl Keyboard {
 
 /// Decodes an escape sequence without its Esc. Returns `None` for other sequences, such as mouse
 /// reports.
-fn coded(code: &str) -> Option<KeyPress> {
+fn decode_escape(code: &str) -> Option<KeyPress> {
     Some(match code {
         "[A" => KeyPress::Up,
         "[B" => KeyPress::Down,

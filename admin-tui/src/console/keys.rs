@@ -4,16 +4,16 @@ use std::time::Duration;
 
 use language::tr;
 
-use super::actions::{self, Does, Filled};
+use super::actions::{self, Does, FilledTemplate};
 use super::completion;
 use super::demonstration;
 use super::failover::{LAST_DRILL, Loss};
 use super::first_step;
 use super::key::KeyPress;
 use super::marks;
-use super::model::{Answer, Entry, Model, Question, Recalled};
+use super::model::{Answer, Entry, Model, Question, RecalledCommand};
 use super::navigation::{
-    back, closer, go, go_back_in_time, go_through_time, leave, open, refuse_without_row, sort,
+    back, closer, go, leave, navigate_timeline, open, open_timeline, reject_without_row, sort,
     spot, walk,
 };
 use super::prompt::{self, PromptLine};
@@ -25,9 +25,9 @@ use super::views::View;
 use crate::cli::quoted;
 
 /// How long a plan must be visible before a single key can confirm it.
-const READ_FIRST: Duration = Duration::from_millis(400);
+const CONFIRM_DELAY: Duration = Duration::from_millis(400);
 /// How long keys are buffered after a confirmation, in expectation of the prompt for a reason.
-const ASKS_WHY_WITHIN: Duration = Duration::from_secs(1);
+const REASON_PROMPT_TIMEOUT: Duration = Duration::from_secs(1);
 
 pub(super) fn press(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
     // Keys must not act on what the operator cannot see.
@@ -40,13 +40,13 @@ pub(super) fn press(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>)
     if is_asked(model) {
         return answer(model, key, effects);
     }
-    let asks_why = |agreed: Duration| model.now.saturating_sub(agreed) < ASKS_WHY_WITHIN;
+    let asks_why = |agreed: Duration| model.now.saturating_sub(agreed) < REASON_PROMPT_TIMEOUT;
     if model.entry.is_none() && model.agreed_at.is_some_and(asks_why) {
         return model.ahead.push(key);
     }
     match model.entry.take() {
         Some(Entry::Filter(typing)) => filter(model, typing, key),
-        Some(Entry::Line(typing, back)) => type_line(model, typing, back, key, effects),
+        Some(Entry::Line(typing, back)) => on_prompt_key(model, typing, back, key, effects),
         None => shortcut(model, key.shortcut(), effects),
     }
 }
@@ -71,7 +71,7 @@ pub(super) fn paste(model: &mut Model, text: &str) {
     match model.entry.take() {
         Some(Entry::Filter(mut typing)) => {
             typing.paste(text);
-            narrow(model, typing);
+            apply_filter(model, typing);
         }
         Some(Entry::Line(mut typing, back)) => {
             typing.paste(text);
@@ -86,7 +86,7 @@ fn answer(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
     let Some(mut question) = model.questions.pop_front() else { return };
     let task = question.task;
     let seen = question.since.map(|since| model.now.saturating_sub(since));
-    let is_read = seen.is_some_and(|seen| seen >= READ_FIRST);
+    let is_read = seen.is_some_and(|seen| seen >= CONFIRM_DELAY);
     let is_plan = !question.text.is_empty();
     let mut say = |text: Option<String>| {
         model.answered = text.is_some().then_some(task);
@@ -142,32 +142,32 @@ fn filter(model: &mut Model, mut typing: TextInput, key: KeyPress) {
         KeyPress::Esc => typing = TextInput::default(),
         key => _ = typing.press(key),
     }
-    narrow(model, typing);
+    apply_filter(model, typing);
     if key == KeyPress::Esc {
         model.entry = None;
     }
 }
 
 /// Filters the list by the typed text and moves the cursor to the first row.
-fn narrow(model: &mut Model, typing: TextInput) {
+fn apply_filter(model: &mut Model, typing: TextInput) {
     let mut place = model.place();
     place.filter = typing.text().to_owned();
     (place.selected, place.at, place.top, place.marks_all) = (None, 0, 0, false);
     model.page.scrolled = 0;
-    model.set_place(place);
+    model.set_list_state(place);
     model.entry = Some(Entry::Filter(typing));
 }
 
-fn type_line(
+fn on_prompt_key(
     model: &mut Model,
     mut typing: TextInput,
-    mut back: Option<Recalled>,
+    mut back: Option<RecalledCommand>,
     key: KeyPress,
     effects: &mut Vec<Effect>,
 ) {
     match key {
         KeyPress::Esc | KeyPress::Ctrl('c') => return,
-        KeyPress::Enter if go_on(&mut typing) => {}
+        KeyPress::Enter if jump_to_missing_value(&mut typing) => {}
         KeyPress::Enter => {
             let text = typing.text().trim().to_owned();
             if !text.is_empty() && !carry_out(model, &text, effects) {
@@ -183,7 +183,7 @@ fn type_line(
                 typing.paste(&word[begun.min(word.len())..]);
                 typing.press(KeyPress::Char(' '));
             }
-            go_on(&mut typing);
+            jump_to_missing_value(&mut typing);
         }
         KeyPress::Up => {
             let at = back.as_ref().map_or(model.lines.len(), |back| back.at);
@@ -191,16 +191,16 @@ fn type_line(
                 at.checked_sub(1).and_then(|at| Some((at, model.lines.get(at)?)))
             {
                 let draft = back.map_or(typing, |back| back.draft);
-                back = Some(Recalled { at, draft });
+                back = Some(RecalledCommand { at, draft });
                 typing = TextInput::new(line.clone());
             }
         }
         KeyPress::Down => {
-            if let Some(Recalled { at, draft }) = back.take() {
+            if let Some(RecalledCommand { at, draft }) = back.take() {
                 match model.lines.get(at + 1) {
                     Some(line) => {
                         typing = TextInput::new(line.clone());
-                        back = Some(Recalled { at: at + 1, draft });
+                        back = Some(RecalledCommand { at: at + 1, draft });
                     }
                     None => typing = draft,
                 }
@@ -216,7 +216,7 @@ fn type_line(
 
 /// Moves the cursor to the missing value at the end of the line. Returns `false` if none is missing
 /// or an earlier value is.
-fn go_on(typing: &mut TextInput) -> bool {
+fn jump_to_missing_value(typing: &mut TextInput) -> bool {
     let goes_on = typing.before().len() < typing.text().len()
         && typed::lacks_value(typing.text())
         && !typed::lacks_value(typing.before());
@@ -239,7 +239,7 @@ pub(super) fn carry_out(model: &mut Model, text: &str, effects: &mut Vec<Effect>
     model.notice = None;
     model.remember(text);
     match line {
-        PromptLine::Go(View::Timeline) => go_back_in_time(model, effects),
+        PromptLine::Go(View::Timeline) => open_timeline(model, effects),
         // Help is opened on top of the current view, whose keys it lists first.
         PromptLine::Go(View::Help) => open(model, View::Help, effects),
         PromptLine::Go(view) => go(model, view, effects),
@@ -276,11 +276,11 @@ fn find(model: &mut Model, words: Vec<String>, effects: &mut Vec<Effect>) {
 /// Runs a mutating command if the session has write access. Otherwise shows its plan, which needs
 /// none.
 fn run(model: &mut Model, words: Vec<String>, effects: &mut Vec<Effect>) {
-    if !may_run(model, &words) && typed::has_plan(&words) {
-        open(model, View::of_plan(words), effects);
+    if !can_run_command(model, &words) && typed::has_plan(&words) {
+        open(model, View::for_plan(words), effects);
         model.say(tr!("this session is read-only: E asks for the right to carry out this plan"));
-    } else if !may_run(model, &words) {
-        refuse_change(model);
+    } else if !can_run_command(model, &words) {
+        reject_read_only(model);
     } else if model.tasks().iter().any(|task| task.line == words) {
         model.refuse(tr!(
             "that is under way already: its plan comes as soon as the cluster answers"
@@ -291,18 +291,19 @@ fn run(model: &mut Model, words: Vec<String>, effects: &mut Vec<Effect>) {
 }
 
 /// Reports that the session is read-only.
-fn refuse_change(model: &mut Model) {
+fn reject_read_only(model: &mut Model) {
     model.refuse(tr!("this session is read-only: E asks for the right to change something"));
 }
 
 /// Returns whether the session may run a command. Acknowledging an alarm hides nothing, and so
 /// needs no elevation.
-fn may_run(model: &Model, words: &[String]) -> bool {
-    model.elevated_for().is_some() || words.starts_with(&["alarm".into(), "acknowledge".into()])
+fn can_run_command(model: &Model, words: &[String]) -> bool {
+    model.elevation_left_ms().is_some()
+        || words.starts_with(&["alarm".into(), "acknowledge".into()])
 }
 
 /// Starts the command whose plan is open. The command shows a fresh plan and asks for confirmation.
-pub(super) fn carry_out_plan(model: &mut Model, effects: &mut Vec<Effect>) {
+pub(super) fn execute_plan(model: &mut Model, effects: &mut Vec<Effect>) {
     if let Some(words) = model.view().plan() {
         leave(model, effects);
         run(model, words, effects);
@@ -335,8 +336,8 @@ fn shortcut(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
         Does::Help => open(model, View::Help, effects),
         Does::Type => model.entry = Some(Entry::Line(TextInput::default(), None)),
         Does::Find => model.entry = Some(Entry::Line(TextInput::new("find "), None)),
-        Does::CarryOut if model.elevated_for().is_some() => carry_out_plan(model, effects),
-        Does::Elevate | Does::CarryOut => {
+        Does::Execute if model.elevation_left_ms().is_some() => execute_plan(model, effects),
+        Does::Elevate | Does::Execute => {
             model.entry = Some(Entry::Line(TextInput::new("elevate 15m "), None));
         }
         Does::Filter => model.entry = Some(Entry::Filter(TextInput::new(model.place().filter))),
@@ -371,8 +372,8 @@ fn shortcut(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
         Does::Line(line) => prepare(model, line, effects),
         Does::Lose(mishap) => demonstration::lose(model, mishap, effects),
         Does::Wall => open(model, View::Wall, effects),
-        Does::Timeline => go_back_in_time(model, effects),
-        Does::Travel(travel) => go_through_time(model, travel, effects),
+        Does::Timeline => open_timeline(model, effects),
+        Does::Travel(travel) => navigate_timeline(model, travel, effects),
         Does::Failover => {
             let loss = view::present(model).unwrap_or(Loss::Drill(LAST_DRILL));
             open(model, View::Failover(loss), effects);
@@ -388,9 +389,9 @@ fn shortcut(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
 /// Runs a key's command line, or opens it for the operator to complete.
 fn prepare(model: &mut Model, line: &str, effects: &mut Vec<Effect>) {
     let filled = actions::fill(line, model.selected().as_deref(), &model.marked());
-    let Some(Filled { words, after }) = filled else { return refuse_without_row(model) };
-    if !may_run(model, &words) && !typed::has_plan(&words) {
-        return refuse_change(model);
+    let Some(FilledTemplate { words, after }) = filled else { return reject_without_row(model) };
+    if !can_run_command(model, &words) && !typed::has_plan(&words) {
+        return reject_read_only(model);
     }
     match after {
         None => run(model, words, effects),
@@ -399,7 +400,7 @@ fn prepare(model: &mut Model, line: &str, effects: &mut Vec<Effect>) {
                 words.iter().map(|word| format!("{} ", quoted(word))).collect()
             };
             let after = format!(" {}", text(&after));
-            let typing = TextInput::around(text(&words), after.trim_end());
+            let typing = TextInput::with_cursor_between(text(&words), after.trim_end());
             model.entry = Some(Entry::Line(typing, None));
         }
     }
@@ -437,7 +438,7 @@ fn copy(model: &mut Model, effects: &mut Vec<Effect>) {
         return copy_text(model, text, effects);
     }
     let spot = spot(model).filter(|(_, id)| !id.is_empty());
-    let Some(spot) = spot else { return refuse_without_row(model) };
+    let Some(spot) = spot else { return reject_without_row(model) };
     let mut fields = view::fields(model, &spot);
     let last = model.copied.take().filter(|(row, _)| *row == spot);
     let at = last.map_or(0, |(_, at)| (at + 1) % fields.len());
@@ -461,7 +462,7 @@ fn copy_text(model: &mut Model, text: Option<String>, effects: &mut Vec<Effect>)
 
 /// Starts the command that undoes the selected row, with the usual plan and confirmation.
 fn undo(model: &mut Model, effects: &mut Vec<Effect>) {
-    let Some(selected) = model.selected() else { return refuse_without_row(model) };
+    let Some(selected) = model.selected() else { return reject_without_row(model) };
     match view::undo(model, &selected) {
         Some(line) => _ = carry_out(model, &line, effects),
         None => model.refuse(tr!("nothing takes that back")),

@@ -50,10 +50,10 @@ pub(crate) struct Cell<'a> {
 
 /// Creates a cell in the plain tone.
 pub(crate) fn cell<'a>(text: impl Into<Cow<'a, str>>) -> Cell<'a> {
-    toned(text, Tone::Plain)
+    styled_cell(text, Tone::Plain)
 }
 
-pub(crate) fn toned<'a>(text: impl Into<Cow<'a, str>>, tone: Tone) -> Cell<'a> {
+pub(crate) fn styled_cell<'a>(text: impl Into<Cow<'a, str>>, tone: Tone) -> Cell<'a> {
     Cell { text: text.into(), tone }
 }
 
@@ -78,7 +78,7 @@ pub(crate) struct Listing<'a> {
 
 impl Listing<'_> {
     /// Returns whether the rows have loaded.
-    pub(crate) fn is_at_hand(&self) -> bool {
+    pub(crate) fn is_loaded(&self) -> bool {
         !self.columns.is_empty()
     }
 
@@ -155,7 +155,7 @@ impl Place {
     }
 
     /// Returns whether the selected row is loaded.
-    pub(crate) fn is_in_sight(&self, listing: &Listing<'_>) -> bool {
+    pub(crate) fn is_selection_loaded(&self, listing: &Listing<'_>) -> bool {
         self.selected.as_ref().is_some_and(|id| listing.ids.contains(id))
     }
 
@@ -171,17 +171,17 @@ impl Place {
 }
 
 /// The left margin, for marks.
-const LEFT: u16 = 2;
+const LEFT_MARGIN: u16 = 2;
 
 /// Returns the number of columns that fit in `width`.
 pub(crate) fn columns_in(width: u16, columns: &'static [Column]) -> usize {
-    layout(columns, width.saturating_sub(LEFT), 0).len()
+    layout(columns, width.saturating_sub(LEFT_MARGIN), 0).len()
 }
 
 /// Returns the column whose heading is at `x`, or `None` if `x` is outside all columns.
 pub(crate) fn column_at(listing: &Listing<'_>, width: u16, x: u16) -> Option<usize> {
-    let x = x.checked_sub(LEFT)?;
-    let columns = layout(listing.columns, width.saturating_sub(LEFT), listing.order.0);
+    let x = x.checked_sub(LEFT_MARGIN)?;
+    let columns = layout(listing.columns, width.saturating_sub(LEFT_MARGIN), listing.order.0);
     let mut placed = columns.into_iter();
     // The sort indicator shifts a right-aligned heading into the gap before it.
     placed.find(|(_, start, wide)| x + 1 < start + wide + GAP).map(|(at, ..)| at)
@@ -219,7 +219,7 @@ fn layout(columns: &'static [Column], width: u16, sorted: usize) -> Vec<(usize, 
 /// Draws the headings and the visible rows.
 pub(crate) fn draw(canvas: &mut Canvas<'_>, listing: &Listing<'_>, place: &Place) {
     let symbols = canvas.look.symbols();
-    let width = canvas.area.width.saturating_sub(LEFT);
+    let width = canvas.area.width.saturating_sub(LEFT_MARGIN);
     let columns = layout(listing.columns, width, listing.order.0);
     for (at, x, width) in &columns {
         let column = &listing.columns[*at];
@@ -230,12 +230,12 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, listing: &Listing<'_>, place: &Place
         // The sort indicator may extend into the gap between columns.
         let sign = u16::from(!sorted.is_empty());
         match column.right {
-            true => canvas.text_right(LEFT + x - sign, 0, width + sign, &name, Tone::Title),
-            false => _ = canvas.text(LEFT + x, 0, width + sign, &name, Tone::Title),
+            true => canvas.text_right(LEFT_MARGIN + x - sign, 0, width + sign, &name, Tone::Title),
+            false => _ = canvas.text(LEFT_MARGIN + x, 0, width + sign, &name, Tone::Title),
         }
     }
     if listing.total == 0 {
-        canvas.text(LEFT, 1, canvas.area.width, language::fixed(listing.nothing), Tone::Dim);
+        canvas.text(LEFT_MARGIN, 1, canvas.area.width, language::fixed(listing.nothing), Tone::Dim);
     }
     let height = usize::from(canvas.area.height.saturating_sub(1));
     for line in 0..height {
@@ -245,15 +245,15 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, listing: &Listing<'_>, place: &Place
             break;
         }
         let Some(id) = at.checked_sub(listing.skipped).and_then(|at| listing.ids.get(at)) else {
-            canvas.text(LEFT, y, 1, symbols.cut, Tone::Dim);
+            canvas.text(LEFT_MARGIN, y, 1, symbols.cut, Tone::Dim);
             continue;
         };
         let cells = (listing.row)(at - listing.skipped);
         for (column, x, width) in &columns {
             let Some(cell) = cells.get(*column) else { continue };
             match listing.columns[*column].right {
-                true => canvas.text_right(LEFT + x, y, *width, &cell.text, cell.tone),
-                false => _ = canvas.text(LEFT + x, y, *width, &cell.text, cell.tone),
+                true => canvas.text_right(LEFT_MARGIN + x, y, *width, &cell.text, cell.tone),
+                false => _ = canvas.text(LEFT_MARGIN + x, y, *width, &cell.text, cell.tone),
             }
         }
         if place.marked.contains(id) {
@@ -327,7 +327,7 @@ mod tests {
         place.follow(&listing(&["a", "b", "c"], 0, 3), 2);
         let without = listing(&["b", "c"], 0, 2);
         place.follow(&without, 2);
-        assert!(!place.is_in_sight(&without), "{place:?}");
+        assert!(!place.is_selection_loaded(&without), "{place:?}");
         place.move_by(1, &without, 2);
         assert_eq!(place.selected.as_deref(), Some("c"));
     }

@@ -9,25 +9,25 @@ use language::tr;
 use super::actions::Step;
 use super::list::{MARKED_MAX, Place};
 use super::model::Model;
-use super::navigation::{refuse_without_row, walk};
+use super::navigation::{reject_without_row, walk};
 use super::view;
 
 /// Toggles the mark on the selected row and moves to the next row.
 pub(super) fn mark(model: &mut Model) {
-    let Some(selected) = model.selected() else { return refuse_without_row(model) };
-    let mut place = begin(model);
-    if !place.marked.remove(&selected) && !add(model, &mut place, vec![selected]) {
+    let Some(selected) = model.selected() else { return reject_without_row(model) };
+    let mut place = begin_marking(model);
+    if !place.marked.remove(&selected) && !add_marks(model, &mut place, vec![selected]) {
         return;
     }
-    model.set_place(place);
+    model.set_list_state(place);
     walk(model, Step::Rows(1));
 }
 
 /// Marks the range from the most recently marked row to the selected row.
 pub(super) fn mark_range(model: &mut Model) {
-    let Some(selected) = model.selected() else { return refuse_without_row(model) };
-    let mut place = begin(model);
-    let (ids, total) = rows(model, &place).unwrap_or_default();
+    let Some(selected) = model.selected() else { return reject_without_row(model) };
+    let mut place = begin_marking(model);
+    let (ids, total) = loaded_row_ids(model, &place).unwrap_or_default();
     let at = |id: &String| ids.iter().position(|other| other == id);
     let Some(to) = at(&selected) else { return };
     let last = place.last_marked.as_ref().filter(|id| place.marked.contains(*id));
@@ -40,9 +40,9 @@ pub(super) fn mark_range(model: &mut Model) {
     }
     let from = from.unwrap_or(to);
     let range = ids[from.min(to)..=from.max(to)].to_vec();
-    if add(model, &mut place, range) {
+    if add_marks(model, &mut place, range) {
         place.last_marked = Some(selected);
-        model.set_place(place);
+        model.set_list_state(place);
     }
 }
 
@@ -52,7 +52,7 @@ pub(super) fn mark_all(model: &mut Model) {
         model.freeze();
     }
     let place = Place { marks_all: true, ..model.place() };
-    model.set_place(place);
+    model.set_list_state(place);
 }
 
 /// Completes a pending "mark all" once the rows have loaded.
@@ -61,7 +61,7 @@ pub(super) fn catch_up(model: &mut Model) {
     if !place.marks_all {
         return;
     }
-    let Some((ids, total)) = rows(model, &place) else { return };
+    let Some((ids, total)) = loaded_row_ids(model, &place) else { return };
     if total > MARKED_MAX {
         let max = MARKED_MAX;
         model.refuse(tr!(
@@ -72,18 +72,18 @@ pub(super) fn catch_up(model: &mut Model) {
     } else if ids.len() < total {
         return;
     } else {
-        place = begin(model);
-        _ = add(model, &mut place, ids);
+        place = begin_marking(model);
+        _ = add_marks(model, &mut place, ids);
     }
     place.marks_all = false;
-    model.set_place(place);
+    model.set_list_state(place);
 }
 
 /// Clears all marks.
 pub(super) fn clear(model: &mut Model) {
     let mut place = model.place();
     place.marked.clear();
-    model.set_place(place);
+    model.set_list_state(place);
     release(model);
 }
 
@@ -95,7 +95,7 @@ pub(super) fn release(model: &mut Model) {
 }
 
 /// Freezes the screen and returns the list state, without the marks of a completed command.
-fn begin(model: &mut Model) -> Place {
+fn begin_marking(model: &mut Model) -> Place {
     if !model.frozen {
         model.freeze();
         model.marks = true;
@@ -108,7 +108,7 @@ fn begin(model: &mut Model) -> Place {
 }
 
 /// Adds marks. Returns `false` if that would exceed the limit.
-fn add(model: &mut Model, place: &mut Place, ids: Vec<String>) -> bool {
+fn add_marks(model: &mut Model, place: &mut Place, ids: Vec<String>) -> bool {
     let new = ids.iter().filter(|id| !place.marked.contains(*id)).count();
     if place.marked.len() + new > MARKED_MAX {
         model.refuse(tr!("at most {count} rows can be marked", count = MARKED_MAX));
@@ -120,8 +120,8 @@ fn add(model: &mut Model, place: &mut Place, ids: Vec<String>) -> bool {
 }
 
 /// Returns the loaded row ids and the total number of rows, or `None` while loading.
-fn rows(model: &Model, place: &Place) -> Option<(Vec<String>, usize)> {
-    let listing = view::listing(model, model.view(), place).filter(|list| list.is_at_hand())?;
+fn loaded_row_ids(model: &Model, place: &Place) -> Option<(Vec<String>, usize)> {
+    let listing = view::listing(model, model.view(), place).filter(|list| list.is_loaded())?;
     Some((listing.ids, listing.total))
 }
 

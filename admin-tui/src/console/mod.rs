@@ -81,8 +81,8 @@ use clap::Args;
 use language::{Language, tr};
 use tokio::sync::mpsc;
 
-pub use demonstration::{Demonstration, Mishap, Story};
-pub use explanation::explain_by;
+pub use demonstration::{DemoFault, Demonstration, Story};
+pub use explanation::register_explainer;
 pub use prompt::PROGRAMS;
 pub use theme::Theme;
 

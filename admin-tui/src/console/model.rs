@@ -9,24 +9,24 @@ use proto::api::v1 as api;
 
 use super::board::Board;
 use super::completion::Completion;
-use super::demonstration::Spectacle;
+use super::demonstration::DemoState;
 use super::failover::{Course, Loss};
-use super::figures::{FIGURES, figures};
+use super::figures::{KPI_COUNT, figures};
 use super::finding::Finding;
 use super::hours::Hours;
 use super::islands::KnownIslands;
 use super::key::KeyPress;
 use super::list::Place;
 use super::operations::{Operation, operations};
-use super::reasons::Reasons;
+use super::reasons::WaitReasons;
 use super::recent_events::RecentEvents;
 use super::text_input::TextInput;
 use super::theme::Look;
 use super::timeline::Timeline;
-use super::troubles::Troubles;
-use super::views::{BY_STATE, Spot, View};
+use super::troubles::QueueProblems;
+use super::views::{BY_STATE, View, WallboardRow};
 use super::waits::Waits;
-use super::watching::Watching;
+use super::watching::DrillObservations;
 use crate::cli::{Act, Islands};
 
 mod tasks;
@@ -36,19 +36,19 @@ pub(crate) use tasks::{Answer, Notice, Outcome, Question, Task, Weight};
 /// The size of the command history.
 const LINES_MAX: usize = 100;
 /// The maximum number of audit entries shown.
-pub(crate) const ACTS_MAX: usize = 500;
+pub(crate) const AUDIT_ENTRIES_MAX: usize = 500;
 /// The refresh interval of an open page or the audit log.
 const READ_AGAIN: Duration = Duration::from_secs(2);
 /// A page's refresh interval is at least this multiple of its last response time, up to
-/// `READ_AGAIN_MAX`, so that expensive reports do not keep nodes busy.
-const PAUSE_FACTOR: u32 = 10;
-const READ_AGAIN_MAX: Duration = Duration::from_secs(30);
+/// `REFRESH_INTERVAL_MAX`, so that expensive reports do not keep nodes busy.
+const REFRESH_FACTOR: u32 = 10;
+const REFRESH_INTERVAL_MAX: Duration = Duration::from_secs(30);
 /// How long search results, which are never refreshed, count as current.
-const FOUND_LASTS: Duration = Duration::from_secs(60);
+const SEARCH_RESULTS_TTL: Duration = Duration::from_secs(60);
 /// The refresh interval of wallboard and drain events, recent drills, and plans.
-const EVENTS_AGAIN: Duration = Duration::from_secs(10);
+const EVENTS_REFRESH_INTERVAL: Duration = Duration::from_secs(10);
 /// The sampling interval for trends.
-const SAMPLE_EVERY: Duration = Duration::from_secs(10);
+const SAMPLE_INTERVAL: Duration = Duration::from_secs(10);
 /// The number of samples kept.
 const SAMPLES_MAX: usize = 30;
 /// The smallest change that counts as a trend, in percent.
@@ -60,12 +60,12 @@ pub(crate) enum Entry {
     /// A row filter.
     Filter(TextInput),
     /// A command line, and the history position if an earlier command was recalled.
-    Line(TextInput, Option<Recalled>),
+    Line(TextInput, Option<RecalledCommand>),
 }
 
 /// A command recalled from the history.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Recalled {
+pub(crate) struct RecalledCommand {
     /// The index in the history.
     pub at: usize,
     /// The text typed before the recall, restored on moving past the newest command.
@@ -99,7 +99,7 @@ impl Page {
 
 /// A period in which no snapshots arrive, and its cause.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Silence {
+pub(crate) struct FeedOutage {
     pub since: Duration,
     pub why: String,
     /// Whether the nodes respond but deny access.
@@ -130,14 +130,14 @@ pub(crate) struct Model {
     /// Whether the screen is frozen for marking rows.
     pub marks: bool,
     /// The current outage. `None` while snapshots arrive.
-    pub silence: Option<Silence>,
+    pub silence: Option<FeedOutage>,
     /// The navigation stack, with the open view last. Never empty.
     views: Vec<View>,
     places: BTreeMap<View, Place>,
     /// The wallboard row that the operator moved to, if any.
-    pub spot: Option<Spot>,
+    pub spot: Option<WallboardRow>,
     /// The row and field index of the last copy.
-    pub copied: Option<(Spot, usize)>,
+    pub copied: Option<(WallboardRow, usize)>,
     /// Lines shown above the wallboard's hints.
     pub welcome: Vec<String>,
     pub entry: Option<Entry>,
@@ -161,13 +161,13 @@ pub(crate) struct Model {
     pub islands: KnownIslands,
     pub hours: Hours,
     pub recent_events: RecentEvents,
-    pub reasons: Reasons,
-    pub troubles: Troubles,
+    pub reasons: WaitReasons,
+    pub troubles: QueueProblems,
     /// The most recent search, if any.
     pub finding: Option<Finding>,
     pub timeline: Timeline,
     pub waits: Waits,
-    pub watching: Watching,
+    pub watching: DrillObservations,
     /// Recent drills, oldest first.
     drills: Vec<api::DrillReport>,
     pub elevated: Option<Elevated>,
@@ -177,7 +177,7 @@ pub(crate) struct Model {
     pub lines: Vec<String>,
     /// Agent suggestions for the word being typed.
     pub completion: Completion,
-    samples: VecDeque<(Duration, [Option<u64>; FIGURES])>,
+    samples: VecDeque<(Duration, [Option<u64>; KPI_COUNT])>,
     /// The last request for rows.
     pub looked_at: api::FollowRequest,
     /// Whether the operator tried to quit while commands were running.
@@ -185,7 +185,7 @@ pub(crate) struct Model {
     /// Whether the console captures the mouse.
     pub points: bool,
     /// The demo state. `None` for a real cluster.
-    pub demonstration: Option<Spectacle>,
+    pub demonstration: Option<DemoState>,
 }
 
 impl Model {
@@ -222,12 +222,12 @@ impl Model {
             islands: KnownIslands::default(),
             hours: Hours::default(),
             recent_events: RecentEvents::default(),
-            reasons: Reasons::default(),
-            troubles: Troubles::default(),
+            reasons: WaitReasons::default(),
+            troubles: QueueProblems::default(),
             finding: None,
             timeline: Timeline::default(),
             waits: Waits::default(),
-            watching: Watching::default(),
+            watching: DrillObservations::default(),
             drills: Vec::new(),
             elevated: None,
             reason: None,
@@ -250,7 +250,7 @@ impl Model {
 
     /// Stores a new snapshot. A frozen screen holds it back, unless the screen still lacks the
     /// requested rows.
-    pub(crate) fn take_board(&mut self, board: Board) {
+    pub(crate) fn store_snapshot(&mut self, board: Board) {
         self.silence = None;
         if self.latest().is_some_and(|before| before.epoch != board.epoch) {
             // In a new epoch the log may be shorter, so new entries can reuse the positions of lost
@@ -270,7 +270,7 @@ impl Model {
         }
         self.held = None;
         let sampled = self.samples.back().map(|(at, _)| *at);
-        if sampled.is_none_or(|at| self.now.saturating_sub(at) >= SAMPLE_EVERY) {
+        if sampled.is_none_or(|at| self.now.saturating_sub(at) >= SAMPLE_INTERVAL) {
             let figures = figures(&board).map(|figure| figure.value);
             self.samples.push_back((self.now, figures));
             if self.samples.len() > SAMPLES_MAX {
@@ -279,40 +279,40 @@ impl Model {
         }
         self.troubles.take(&board, self.now);
         self.board = Some(board);
-        self.list_operations();
+        self.rebuild_operations();
     }
 
     /// Stores the recent drills.
-    pub(crate) fn take_drills(&mut self, drills: Vec<api::DrillReport>) {
+    pub(crate) fn store_drills(&mut self, drills: Vec<api::DrillReport>) {
         self.drills = drills;
-        self.list_operations();
+        self.rebuild_operations();
     }
 
     /// Stores the island status.
-    pub(crate) fn take_islands(&mut self, islands: Islands) {
+    pub(crate) fn store_islands(&mut self, islands: Islands) {
         self.islands.take(islands);
-        self.list_operations();
+        self.rebuild_operations();
     }
 
     /// Rebuilds the operations list: running operations, then past drills and islands.
-    fn list_operations(&mut self) {
+    fn rebuild_operations(&mut self) {
         let Some(board) = &self.board else { return };
         let now_ms = board.now_ms(self.now);
-        let here = |task: &Task| Operation::of_command(task.number, task.words());
+        let here = |task: &Task| Operation::for_command(task.number, task.words());
         let trail = self.trail.as_deref().unwrap_or_default();
         let mut all = operations(board, now_ms, trail, self.islands.now());
         all.extend(self.tasks.iter().map(here));
         let drills = self.drills.iter().rev();
-        all.extend(drills.filter_map(|report| Operation::of_past_drill(report, now_ms)));
+        all.extend(drills.filter_map(|report| Operation::for_past_drill(report, now_ms)));
         let islands = self.islands.past().iter();
-        all.extend(islands.filter_map(|island| Operation::of_past_island(island, now_ms)));
+        all.extend(islands.filter_map(|island| Operation::for_past_island(island, now_ms)));
         self.operations = all;
     }
 
     /// Records that snapshots have stopped arriving.
-    pub(crate) fn hear_nothing(&mut self, why: String, bars: bool) {
+    pub(crate) fn on_feed_lost(&mut self, why: String, bars: bool) {
         let since = self.silence.as_ref().map_or(self.now, |silence| silence.since);
-        self.silence = Some(Silence { since, why, bars });
+        self.silence = Some(FeedOutage { since, why, bars });
     }
 
     /// Returns the latest snapshot, even while the screen is frozen.
@@ -321,7 +321,7 @@ impl Model {
     }
 
     /// Returns whether the current state is unknown: no node responds, or `board` is stale.
-    pub(crate) fn lacks_news(&self, board: &Board) -> bool {
+    pub(crate) fn is_state_unknown(&self, board: &Board) -> bool {
         !board.is_past && (self.silence.is_some() || board.is_old(self.now))
     }
 
@@ -339,7 +339,7 @@ impl Model {
     pub(crate) fn freeze(&mut self) {
         (self.frozen, self.marks) = (!self.frozen, false);
         if let Some(board) = self.held.take() {
-            self.take_board(board);
+            self.store_snapshot(board);
         }
     }
 
@@ -347,7 +347,7 @@ impl Model {
     /// unknown.
     pub(crate) fn trend(&self, figure: usize, now: Option<u64>) -> &'static str {
         let before = self.samples.front().and_then(|(at, figures)| {
-            let is_long_ago = self.now.saturating_sub(*at) >= SAMPLE_EVERY;
+            let is_long_ago = self.now.saturating_sub(*at) >= SAMPLE_INTERVAL;
             figures.get(figure).copied().flatten().filter(|_| is_long_ago)
         });
         let (Some(before), Some(now)) = (before, now) else { return "" };
@@ -366,7 +366,7 @@ impl Model {
     }
 
     /// Returns the navigation stack, with the open view last.
-    pub(crate) fn crumbs(&self) -> &[View] {
+    pub(crate) fn breadcrumbs(&self) -> &[View] {
         &self.views
     }
 
@@ -374,19 +374,19 @@ impl Model {
     pub(crate) fn go(&mut self, view: View) {
         self.views.clear();
         self.views.push(view);
-        self.arrive();
+        self.on_view_opened();
     }
 
     /// Pushes a view onto the navigation stack.
     pub(crate) fn open(&mut self, view: View) {
         if *self.view() != view {
             self.views.push(view);
-            self.arrive();
+            self.on_view_opened();
         }
     }
 
     /// Replaces the open view without resetting its content.
-    pub(crate) fn name_view(&mut self, view: View) {
+    pub(crate) fn replace_view(&mut self, view: View) {
         self.views.pop();
         self.views.push(view);
     }
@@ -395,11 +395,11 @@ impl Model {
     pub(crate) fn back(&mut self) {
         if self.views.len() > 1 {
             self.views.pop();
-            self.arrive();
+            self.on_view_opened();
         }
     }
 
-    fn arrive(&mut self) {
+    fn on_view_opened(&mut self) {
         self.page = Page::default();
         self.arrived = self.now;
         if let Some(place) = self.places.get_mut(self.views.last().unwrap_or(&View::Wallboard)) {
@@ -408,7 +408,7 @@ impl Model {
     }
 
     /// Records a request for the view's content and returns its id.
-    pub(crate) fn ask_for_page(&mut self) -> u64 {
+    pub(crate) fn request_page(&mut self) -> u64 {
         self.last_read += 1;
         (self.page.asked_at, self.page.awaited) = (Some(self.now), Some(self.last_read));
         self.last_read
@@ -422,33 +422,33 @@ impl Model {
 
     /// Returns the state of the open list.
     pub(crate) fn place(&self) -> Place {
-        self.place_in(self.view())
+        self.list_state_for(self.view())
     }
 
     /// Returns the state of a view's list.
-    pub(crate) fn place_in(&self, view: &View) -> Place {
+    pub(crate) fn list_state_for(&self, view: &View) -> Place {
         self.places.get(view).cloned().unwrap_or_else(|| match view {
             View::Agents => Place { order: BY_STATE, ..Place::default() },
             _ => Place::default(),
         })
     }
 
-    pub(crate) fn set_place(&mut self, place: Place) {
+    pub(crate) fn set_list_state(&mut self, place: Place) {
         self.places.insert(self.view().clone(), place);
     }
 
     /// Merges new audit entries (newest first), skipping known ones. The commands of one action
     /// become one row.
-    pub(crate) fn take_trail(&mut self, mut acts: Vec<Act>) {
+    pub(crate) fn merge_audit_entries(&mut self, mut acts: Vec<Act>) {
         let known = self.trail.take().unwrap_or_default();
         let place = |act: &Act| (act.index, act.ordinal);
         let last = known.first().map(place);
         acts.retain(|act| Some(place(act)) > last);
         acts.extend(known);
         let mut acts = Act::joined(acts);
-        acts.truncate(ACTS_MAX);
+        acts.truncate(AUDIT_ENTRIES_MAX);
         self.trail = Some(acts);
-        self.list_operations();
+        self.rebuild_operations();
     }
 
     pub(crate) fn remember(&mut self, line: &str) {
@@ -460,21 +460,23 @@ impl Model {
     }
 
     /// Returns the refresh interval of the open view.
-    pub(crate) fn read_again(&self) -> Duration {
+    pub(crate) fn refresh_interval(&self) -> Duration {
         let least = match self.view() {
-            View::Wallboard | View::Operations | View::Failover(Loss::Drain(_)) => EVENTS_AGAIN,
+            View::Wallboard | View::Operations | View::Failover(Loss::Drain(_)) => {
+                EVENTS_REFRESH_INTERVAL
+            }
             // A preview makes the node copy its state.
-            view if view.plan().is_some() => EVENTS_AGAIN,
+            view if view.plan().is_some() => EVENTS_REFRESH_INTERVAL,
             _ => READ_AGAIN,
         };
-        least.max((PAUSE_FACTOR * self.page.took).min(READ_AGAIN_MAX))
+        least.max((REFRESH_FACTOR * self.page.took).min(REFRESH_INTERVAL_MAX))
     }
 
     /// Returns the age of the open view's content if its refresh is overdue.
-    pub(crate) fn is_late_by(&self) -> Option<Duration> {
+    pub(crate) fn overdue_age(&self) -> Option<Duration> {
         let (read_at, lasts) = match self.view() {
-            View::Page(_) | View::Audit => (self.page.read_at, 2 * self.read_again()),
-            View::Found(_) => (self.finding.as_ref().map(|finding| finding.at), FOUND_LASTS),
+            View::Page(_) | View::Audit => (self.page.read_at, 2 * self.refresh_interval()),
+            View::Found(_) => (self.finding.as_ref().map(|finding| finding.at), SEARCH_RESULTS_TTL),
             _ => return None,
         };
         let age = self.now.saturating_sub(read_at?);
@@ -482,7 +484,7 @@ impl Model {
     }
 
     /// Returns the remaining write access in milliseconds, or `None` if the session is read-only.
-    pub(crate) fn elevated_for(&self) -> Option<u64> {
+    pub(crate) fn elevation_left_ms(&self) -> Option<u64> {
         let now_ms = self.latest()?.now_ms(self.now);
         self.elevated?.until_ms.checked_sub(now_ms).filter(|left| *left > 0)
     }

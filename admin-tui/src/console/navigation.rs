@@ -5,25 +5,25 @@ use language::tr;
 use super::actions::{Step, Travel};
 use super::list::Place;
 use super::model::Model;
-use super::subscription::columns_of_node;
-use super::update::{Effect, read_past, read_view};
+use super::subscription::node_sorted_columns;
+use super::update::{Effect, read_history, read_view};
 use super::view;
-use super::views::{Spot, View};
+use super::views::{View, WallboardRow};
 
 pub(super) fn go(model: &mut Model, view: View, effects: &mut Vec<Effect>) {
-    thaw(model);
+    unfreeze(model);
     model.go(view);
     read_view(model, effects);
 }
 
 pub(super) fn open(model: &mut Model, view: View, effects: &mut Vec<Effect>) {
-    thaw(model);
+    unfreeze(model);
     model.open(view);
     read_view(model, effects);
 }
 
 /// Unfreezes before a view change, since a frozen screen has data only for the old view.
-fn thaw(model: &mut Model) {
+fn unfreeze(model: &mut Model) {
     if model.frozen {
         model.freeze();
     }
@@ -35,13 +35,13 @@ pub(super) fn back(model: &mut Model, effects: &mut Vec<Effect>) {
         return leave(model, effects);
     }
     place.filter.clear();
-    model.set_place(place);
+    model.set_list_state(place);
 }
 
 /// Returns to the previous view, or to the wallboard if there is none.
 pub(super) fn leave(model: &mut Model, effects: &mut Vec<Effect>) {
-    if model.crumbs().len() > 1 {
-        thaw(model);
+    if model.breadcrumbs().len() > 1 {
+        unfreeze(model);
         model.back();
         read_view(model, effects);
     } else if *model.view() != View::Wallboard {
@@ -53,7 +53,7 @@ pub(super) fn leave(model: &mut Model, effects: &mut Vec<Effect>) {
 }
 
 pub(super) fn closer(model: &mut Model, effects: &mut Vec<Effect>) {
-    let Some((list, id)) = spot(model) else { return refuse_without_row(model) };
+    let Some((list, id)) = spot(model) else { return reject_without_row(model) };
     if id.is_empty() {
         return open(model, list, effects);
     }
@@ -64,7 +64,7 @@ pub(super) fn closer(model: &mut Model, effects: &mut Vec<Effect>) {
 }
 
 /// Returns the row under the cursor, including on the wallboard.
-pub(super) fn spot(model: &Model) -> Option<Spot> {
+pub(super) fn spot(model: &Model) -> Option<WallboardRow> {
     match model.view() {
         View::Wallboard => view::chosen(model),
         list => model.selected().map(|id| (list.clone(), id)),
@@ -73,13 +73,13 @@ pub(super) fn spot(model: &Model) -> Option<Spot> {
 
 pub(super) fn walk(model: &mut Model, step: Step) {
     if *model.view() == View::Wallboard {
-        return walk_board(model, step);
+        return move_wallboard_cursor(model, step);
     }
     let height = usize::from(view::list_area(model).height).saturating_sub(1).max(1);
     let half = isize::try_from(height / 2).unwrap_or(1).max(1);
     let rows = match step {
         Step::Rows(rows) => rows,
-        Step::Screens(screens) => screens * half,
+        Step::HalfScreens(screens) => screens * half,
         Step::First => isize::MIN,
         Step::Last => isize::MAX,
     };
@@ -91,11 +91,11 @@ pub(super) fn walk(model: &mut Model, step: Step) {
         model.page.scrolled = model.page.scrolled.saturating_add_signed(rows).min(last);
         return;
     }
-    model.set_place(place);
+    model.set_list_state(place);
 }
 
 /// Moves the cursor through the wallboard's lists.
-fn walk_board(model: &mut Model, step: Step) {
+fn move_wallboard_cursor(model: &mut Model, step: Step) {
     let spots = view::spots(model);
     let Some(last) = spots.len().checked_sub(1) else { return };
     let chosen = view::chosen(model);
@@ -106,11 +106,11 @@ fn walk_board(model: &mut Model, step: Step) {
         Step::First => 0,
         Step::Last => last,
         // Go to the next list, wrapping around.
-        Step::Screens(1..) => {
+        Step::HalfScreens(1..) => {
             let next = spots[at..].iter().position(|(list, _)| *list != spots[at].0);
             next.map_or(0, |rows| at + rows)
         }
-        Step::Screens(_) => {
+        Step::HalfScreens(_) => {
             let before = first_beside(at).unwrap_or(0).saturating_sub(1);
             first_beside(before).unwrap_or(0)
         }
@@ -135,52 +135,52 @@ pub(super) fn sort_by(model: &mut Model, column: usize) {
     }
     place.descending = place.order == column && !place.descending;
     place.order = column;
-    model.set_place(place);
+    model.set_list_state(place);
 }
 
 /// Returns the sortable columns of the open list.
 fn orders(model: &Model, place: &Place) -> &'static [usize] {
     let own = || view::listing(model, model.view(), place).map(|list| list.orders);
-    columns_of_node(model.view()).or_else(own).unwrap_or_default()
+    node_sorted_columns(model.view()).or_else(own).unwrap_or_default()
 }
 
 /// Opens the timeline at the current time.
-pub(super) fn go_back_in_time(model: &mut Model, effects: &mut Vec<Effect>) {
+pub(super) fn open_timeline(model: &mut Model, effects: &mut Vec<Effect>) {
     let (now_ms, cells) = (model.now_ms(), view::cells(model.size));
     model.timeline.open(now_ms, cells);
     open(model, View::Timeline, effects);
 }
 
-pub(super) fn go_through_time(model: &mut Model, travel: Travel, effects: &mut Vec<Effect>) {
+pub(super) fn navigate_timeline(model: &mut Model, travel: Travel, effects: &mut Vec<Effect>) {
     let now_ms = model.now_ms();
     match travel {
         Travel::Cells(cells) => model.timeline.step(cells, now_ms),
-        Travel::Wider => model.timeline.zoom(true, now_ms),
-        Travel::Closer => model.timeline.zoom(false, now_ms),
-        Travel::Contacts => model.timeline.show_contacts(),
+        Travel::ZoomOut => model.timeline.zoom(true, now_ms),
+        Travel::ZoomIn => model.timeline.zoom(false, now_ms),
+        Travel::Contacts => model.timeline.toggle_contact_events(),
         Travel::There => {
             let at_ms = model.selected().and_then(|id| view::moment(model, &id));
             match at_ms {
                 Some(at_ms) => model.timeline.go_to(at_ms, now_ms),
-                None => return refuse_without_row(model),
+                None => return reject_without_row(model),
             }
         }
         Travel::Now => return go(model, View::Wallboard, effects),
     }
-    read_past(model, effects);
+    read_history(model, effects);
 }
 
 /// Rejects a key that needs a row. If the selected row has disappeared, the cursor moves to its
 /// replacement, but only the next key acts on it.
-pub(super) fn refuse_without_row(model: &mut Model) {
+pub(super) fn reject_without_row(model: &mut Model) {
     let place = model.place();
-    let has_rows = view::listing(model, model.view(), &place).is_none_or(|list| list.is_at_hand());
+    let has_rows = view::listing(model, model.view(), &place).is_none_or(|list| list.is_loaded());
     if !has_rows {
         return model.refuse(tr!("the list is not there yet: press the key when you see it"));
     }
     if place.selected.is_none() {
         return model.refuse(tr!("no row is selected: choose one, if there is any"));
     }
-    model.set_place(Place { is_new: true, ..place });
+    model.set_list_state(Place { is_new: true, ..place });
     model.refuse(tr!("that row has left the list: the cursor is on the next one now"));
 }

@@ -12,10 +12,10 @@ use tonic::transport::Channel;
 
 use crate::access::addresses;
 use crate::cli::ANSWER_WITHIN;
-use crate::options::{OnIsland, Options};
+use crate::options::{IslandConnection, Options};
 
 /// The timeout of a small read from an island.
-const READ_WITHIN: Duration = Duration::from_secs(10);
+const READ_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The known nodes, and the clients shared by the session for small reads.
 pub(super) struct Nodes {
@@ -24,7 +24,7 @@ pub(super) struct Nodes {
     /// The client for the cluster or island on screen.
     shown: watch::Sender<Client>,
     /// The island on screen, or `None` for the cluster.
-    island: watch::Sender<Option<OnIsland>>,
+    island: watch::Sender<Option<IslandConnection>>,
     identity: Identity,
     /// Whether the operator logged in over SSH.
     pub(super) is_by_ssh: bool,
@@ -57,7 +57,7 @@ impl Nodes {
     }
 
     /// Subscribes to the island on screen, which is `None` for the cluster.
-    pub(super) fn island(&self) -> watch::Receiver<Option<OnIsland>> {
+    pub(super) fn island(&self) -> watch::Receiver<Option<IslandConnection>> {
         self.island.subscribe()
     }
 
@@ -93,11 +93,11 @@ impl Nodes {
         let answers = members.islands(ANSWER_WITHIN).await;
         let island = answers.into_iter().find_map(|(endpoint, told)| {
             let status = told.island.filter(|status| status.state() == State::Serves)?;
-            Some(OnIsland { endpoint, epoch: status.island?.epoch })
+            Some(IslandConnection { endpoint, epoch: status.island?.epoch })
         })?;
         let identity = self.identity.on_island(island.epoch);
         let client =
-            Client::only_at(&identity, slice::from_ref(&island.endpoint), READ_WITHIN).ok()?;
+            Client::only_at(&identity, slice::from_ref(&island.endpoint), READ_TIMEOUT).ok()?;
         let (endpoint, channel) = client.nodes().next()?;
         let node = (endpoint.to_owned(), channel.clone());
         self.shown.send_replace(client);

@@ -8,7 +8,7 @@ use proto::stored::v1 as stored;
 
 use super::board::Board;
 use super::theme::Tone;
-use crate::cli::{Act, AgentRow, GivenBackRow, IslandRow};
+use crate::cli::{Act, AgentRow, IslandRow, MergeRow};
 use crate::output::duration;
 
 /// How long an island stays listed after its merge.
@@ -52,7 +52,7 @@ impl Operation {
     }
 
     /// Builds the row of a finished drill. Returns `None` if it is still running.
-    pub(crate) fn of_past_drill(report: &api::DrillReport, now_ms: u64) -> Option<Self> {
+    pub(crate) fn for_past_drill(report: &api::DrillReport, now_ms: u64) -> Option<Self> {
         let drill = report.drill.as_ref()?;
         let ended_ms = drill.ended_ms?;
         let (site, number) = (drilled_site(drill), drill.id.to_string());
@@ -69,13 +69,13 @@ impl Operation {
             ends_ms: Some(ended_ms),
             tone: Tone::Dim,
             undo: None,
-            shown_by: Some(line(&["drill", "show", &number])),
+            shown_by: Some(command_words(&["drill", "show", &number])),
         })
     }
 
     /// Builds the row of a merged island. Returns `None` if the merge is too old to list.
-    pub(crate) fn of_past_island(island: &GivenBackRow, now_ms: u64) -> Option<Self> {
-        let GivenBackRow { site, at_ms, closed, live, .. } = island;
+    pub(crate) fn for_past_island(island: &MergeRow, now_ms: u64) -> Option<Self> {
+        let MergeRow { site, at_ms, closed, live, .. } = island;
         let ago_ms = now_ms.saturating_sub(*at_ms);
         (ago_ms < ISLAND_LISTED_MS).then(|| Self {
             kind: "island",
@@ -93,7 +93,7 @@ impl Operation {
     }
 
     /// Builds the row of a command running in this console.
-    pub(crate) fn of_command(number: u64, progress: String) -> Self {
+    pub(crate) fn for_command(number: u64, progress: String) -> Self {
         Self {
             kind: "here",
             what: tr!("command {number}", number),
@@ -107,7 +107,7 @@ impl Operation {
     }
 }
 
-fn line(words: &[&str]) -> Vec<String> {
+fn command_words(words: &[&str]) -> Vec<String> {
     words.iter().map(|word| (*word).to_owned()).collect()
 }
 
@@ -122,7 +122,7 @@ pub(crate) fn operations(
     let left = |at: u64| duration(at.saturating_sub(now_ms));
     let mut all = Vec::new();
     if let Some(drill) = &board.drill {
-        all.push(drill_of(drill, now_ms));
+        all.push(drill_operation(drill, now_ms));
     }
     all.extend(islands.iter().map(|island| {
         let node = island.node.to_string();
@@ -133,8 +133,9 @@ pub(crate) fn operations(
             ends: tr!("when the city serves").into(),
             ends_ms: None,
             tone: Tone::Warning,
-            undo: (island.state == "serves").then(|| line(&["node", "island", "end", &node])),
-            shown_by: Some(line(&["site", "show", &island.site])),
+            undo: (island.state == "serves")
+                .then(|| command_words(&["node", "island", "end", &node])),
+            shown_by: Some(command_words(&["site", "show", &island.site])),
         }
     }));
     for site in &board.sites {
@@ -165,11 +166,12 @@ pub(crate) fn operations(
                 drain.deadline_ms
             }),
             tone: if drain.expired { Tone::Critical } else { Tone::Warning },
-            undo: Some(line(&["site", "cancel-drain", &site.id])),
-            shown_by: Some(line(&["site", "show", &site.id])),
+            undo: Some(command_words(&["site", "cancel-drain", &site.id])),
+            shown_by: Some(command_words(&["site", "show", &site.id])),
         });
     }
-    for (queue, until) in board.queues.iter().filter_map(|queue| Some((queue, queue.shut_until()?)))
+    for (queue, until) in
+        board.queues.iter().filter_map(|queue| Some((queue, queue.manually_closed_until()?)))
     {
         all.push(Operation {
             kind: "closed",
@@ -178,8 +180,8 @@ pub(crate) fn operations(
             ends: tr!("in {time}", time = left(until)),
             ends_ms: Some(until),
             tone: Tone::Warning,
-            undo: Some(line(&["queue", "reopen", &queue.id])),
-            shown_by: Some(line(&["queue", "show", &queue.id])),
+            undo: Some(command_words(&["queue", "reopen", &queue.id])),
+            shown_by: Some(command_words(&["queue", "show", &queue.id])),
         });
     }
     for node in &board.nodes {
@@ -200,8 +202,8 @@ pub(crate) fn operations(
                 ends: String::new(),
                 ends_ms: None,
                 tone: Tone::Plain,
-                undo: node.leaving.then(|| line(&["node", "keep", &number])),
-                shown_by: Some(line(&["node", "show", &number])),
+                undo: node.leaving.then(|| command_words(&["node", "keep", &number])),
+                shown_by: Some(command_words(&["node", "show", &number])),
             });
         }
     }
@@ -214,8 +216,8 @@ pub(crate) fn operations(
             ends: tr!("in {time}", time = left(token.expires_ms)),
             ends_ms: Some(token.expires_ms),
             tone: Tone::Plain,
-            undo: Some(line(&["cluster", "revoke-token", &token.id.to_string()])),
-            shown_by: Some(line(&["cluster", "tokens"])),
+            undo: Some(command_words(&["cluster", "revoke-token", &token.id.to_string()])),
+            shown_by: Some(command_words(&["cluster", "tokens"])),
         });
     }
     all.extend(moves(board, trail).into_iter().filter_map(|(act, agents)| {
@@ -229,10 +231,10 @@ pub(crate) fn operations(
             ends: tr!("back in {time}", time = left(first.moved.as_ref()?.until_ms)),
             ends_ms: first.moved.as_ref().map(|moved| moved.until_ms),
             tone: Tone::Plain,
-            undo: Some(line(&[&["agent", "end-move"][..], &ids[..]].concat())),
+            undo: Some(command_words(&[&["agent", "end-move"][..], &ids[..]].concat())),
             shown_by: Some(match act {
-                Some(act) if others > 0 => line(&["audit", "list", "--request", act]),
-                _ => line(&["agent", "show", &first.id]),
+                Some(act) if others > 0 => command_words(&["audit", "list", "--request", act]),
+                _ => command_words(&["agent", "show", &first.id]),
             }),
         })
     }));
@@ -256,11 +258,11 @@ fn moves<'a>(board: &'a Board, trail: &'a [Act]) -> Vec<(Option<&'a str>, Vec<&'
 
 /// Formats a one-line banner for a running drill.
 pub(crate) fn drill_banner(drill: &stored::Drill, now_ms: u64) -> String {
-    let Operation { what, progress, ends, .. } = drill_of(drill, now_ms);
+    let Operation { what, progress, ends, .. } = drill_operation(drill, now_ms);
     tr!("DRILL {what}: {progress}, ends {ends}", what, progress, ends)
 }
 
-fn drill_of(drill: &stored::Drill, now_ms: u64) -> Operation {
+fn drill_operation(drill: &stored::Drill, now_ms: u64) -> Operation {
     let (site, fails) = (drilled_site(drill), drilled_now(drill, now_ms).is_some());
     let number = drill.id.to_string();
     Operation {
@@ -276,7 +278,7 @@ fn drill_of(drill: &stored::Drill, now_ms: u64) -> Operation {
         },
         ends_ms: fails.then_some(drill.until_ms),
         tone: Tone::Critical,
-        undo: fails.then(|| line(&["drill", "abort", &number])),
-        shown_by: Some(line(&["drill", "show", &number])),
+        undo: fails.then(|| command_words(&["drill", "abort", &number])),
+        shown_by: Some(command_words(&["drill", "show", &number])),
     }
 }

@@ -25,27 +25,27 @@ pub(crate) struct PastEvent {
     pub object: Option<View>,
     /// The object's name, for copying.
     pub name: String,
-    kind: Kind,
+    kind: EventCategory,
 }
 
 /// The event categories that affect filtering and wording.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Kind {
+enum EventCategory {
     /// A site changed to this state.
     City(&'static str),
-    AlarmEnds,
+    AlarmResolved,
     /// A sign-in, a sign-out or an audited read.
     SignIn,
     Other,
 }
 
-impl Kind {
+impl EventCategory {
     fn of(event: &Event) -> Self {
         use stored::any_command::Command::Duty;
         use stored::duty_command::Command::{Access, Read, SignIn, SignOut};
         match event {
             Event::Site(changed) => Self::City(labels::site_state(changed.state.as_ref())),
-            Event::AlarmCleared(_) => Self::AlarmEnds,
+            Event::AlarmCleared(_) => Self::AlarmResolved,
             Event::Audit(stored::AuditRecord {
                 command:
                     Some(stored::AnyCommand {
@@ -63,7 +63,7 @@ impl Kind {
 }
 
 /// An event's description, tone and related object.
-struct Told {
+struct EventDescription {
     who: String,
     what: String,
     tone: Tone,
@@ -89,15 +89,15 @@ impl PastEvent {
     fn of(ordinal: usize, past: api::PastEvent) -> Option<Self> {
         let api::PastEvent { at_ms, index, event } = past;
         let event = event?.event?;
-        let kind = Kind::of(&event);
-        let Told { who, what, tone, object, name } = told(index, event)?;
+        let kind = EventCategory::of(&event);
+        let EventDescription { who, what, tone, object, name } = describe_event(index, event)?;
         let id = format!("{index}.{ordinal}");
         Some(Self { id, at_ms, who, what, tone, object, name, kind })
     }
 
     /// Returns whether the wallboard omits the event. Sign-ins would crowd out everything else.
     pub(crate) fn is_minor(&self) -> bool {
-        self.kind == Kind::SignIn
+        self.kind == EventCategory::SignIn
     }
 
     /// Rewords and filters the alarm events in `events`, which are ordered newest first.
@@ -110,7 +110,7 @@ impl PastEvent {
     ///
     /// Node and connector alarms also clear when their whole site is lost. That is not a recovery,
     /// so those events are dropped.
-    pub(crate) fn tell_alarms(events: &mut Vec<Self>) {
+    pub(crate) fn reword_alarms(events: &mut Vec<Self>) {
         let mut cities: BTreeMap<String, &str> = BTreeMap::new();
         let mut begun: BTreeMap<String, String> = BTreeMap::new();
         // Process in chronological order.
@@ -122,12 +122,12 @@ impl PastEvent {
             let silent = event.name.strip_prefix("site-silent:");
             let state = silent.and_then(|city| cities.get(city).copied());
             let ends = match event.kind {
-                Kind::City(state) => {
+                EventCategory::City(state) => {
                     cities.insert(event.name.clone(), state);
                     return true;
                 }
-                Kind::AlarmEnds => true,
-                Kind::SignIn | Kind::Other => false,
+                EventCategory::AlarmResolved => true,
+                EventCategory::SignIn | EventCategory::Other => false,
             };
             match (silent, state) {
                 (Some(_), Some("suspect" | "lost" | "active")) => return false,
@@ -146,31 +146,31 @@ impl PastEvent {
             let mut out = cities.iter().filter(|(_, state)| matches!(**state, "suspect" | "lost"));
             let is_of_city =
                 ["node-silent:", "connector-gone:"].iter().any(|kind| event.name.starts_with(kind));
-            !(is_of_city && out.any(|(city, _)| names(alarm, city)))
+            !(is_of_city && out.any(|(city, _)| contains_word(alarm, city)))
         });
         events.reverse();
     }
 }
 
 /// Returns whether `text` contains `id` as a whole word.
-fn names(text: &str, id: &str) -> bool {
+fn contains_word(text: &str, id: &str) -> bool {
     text.split(|c: char| !c.is_alphanumeric() && c != '-').any(|word| word == id)
 }
 
-fn told(index: u64, event: Event) -> Option<Told> {
+fn describe_event(index: u64, event: Event) -> Option<EventDescription> {
     let say = |what: String, tone: Tone, object: Option<View>, name: &str| {
-        Some(Told { who: String::new(), what, tone, object, name: name.to_owned() })
+        Some(EventDescription { who: String::new(), what, tone, object, name: name.to_owned() })
     };
     let of_node = |node: u64, what: String, tone| {
         let id = node.to_string();
-        say(what, tone, Some(View::of_object("node", &id)), &id)
+        say(what, tone, Some(View::for_object("node", &id)), &id)
     };
     let of_drill = |drill: u64, what: String| {
         let id = drill.to_string();
-        say(what, Tone::Warning, Some(View::of_object("drill", &id)), &id)
+        say(what, Tone::Warning, Some(View::for_object("drill", &id)), &id)
     };
     match event {
-        Event::Contact(event) => of_contact(event),
+        Event::Contact(event) => describe_contact_event(event),
         Event::Site(changed) => {
             let state = labels::site_state(changed.state.as_ref());
             let tone = match state {
@@ -185,7 +185,7 @@ fn told(index: u64, event: Event) -> Option<Told> {
                 "active" => tr!("{site} is in service", site),
                 _ => tr!("{site} is {state}", site, state = fixed(state)),
             };
-            say(what, tone, Some(View::of_object("site", site)), site)
+            say(what, tone, Some(View::for_object("site", site)), site)
         }
         Event::DrainDeadline(deadline) => {
             let site = &deadline.site;
@@ -196,7 +196,7 @@ fn told(index: u64, event: Event) -> Option<Told> {
                 live,
                 site
             );
-            say(what, Tone::Warning, Some(View::of_object("site", site)), site)
+            say(what, Tone::Warning, Some(View::for_object("site", site)), site)
         }
         Event::AlarmRaised(alarm) => {
             let tone = if alarm.critical { Tone::Critical } else { Tone::Warning };
@@ -252,14 +252,14 @@ fn told(index: u64, event: Event) -> Option<Told> {
             let line = ["audit", "list", "--request", &request].map(str::to_owned).to_vec();
             let object = (!request.is_empty()).then(|| View::Page(vec![line]));
             let (who, name) = (act.principal, request);
-            Some(Told { who, what, tone: Tone::Plain, object, name })
+            Some(EventDescription { who, what, tone: Tone::Plain, object, name })
         }
         // Configuration changes appear as audit entries; the remaining events are for integrations.
         _ => None,
     }
 }
 
-fn of_contact(event: stored::ContactEvent) -> Option<Told> {
+fn describe_contact_event(event: stored::ContactEvent) -> Option<EventDescription> {
     let stored::ContactEvent { contact, event } = event;
     let (who, what) = match event? {
         OfContact::Enqueued(new) => {
@@ -311,5 +311,5 @@ fn of_contact(event: stored::ContactEvent) -> Option<Told> {
     // Use `--` because a contact id can look like an option.
     let line = ["contact", "show", "--", &contact].map(str::to_owned).to_vec();
     let object = Some(View::Page(vec![line]));
-    Some(Told { who, what, tone: Tone::Plain, object, name: contact })
+    Some(EventDescription { who, what, tone: Tone::Plain, object, name: contact })
 }

@@ -11,14 +11,14 @@ use super::list::{Place, column_at};
 use super::marks;
 use super::model::Model;
 use super::navigation::{go, open, sort_by, walk};
-use super::update::{Effect, read_past};
+use super::update::{Effect, read_history};
 use super::view;
 use super::views::View;
 
 /// Rows per wheel step.
 const WHEEL_ROWS: isize = 3;
 /// Two clicks within this time are a double click.
-const DOUBLE_CLICK: Duration = Duration::from_millis(400);
+const DOUBLE_CLICK_WINDOW: Duration = Duration::from_millis(400);
 
 /// A mouse action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -68,17 +68,17 @@ pub(super) fn point(model: &mut Model, pointed: Pointed, effects: &mut Vec<Effec
         _ if is_asked(model) => {}
         Pointed::Mark(_) | Pointed::MarkRange(_) if *model.view() != View::Agents => {}
         Pointed::Mark(y) => {
-            if choose_row(model, y).is_some() {
+            if select_row(model, y).is_some() {
                 marks::mark(model);
             }
         }
         Pointed::MarkRange(y) => {
-            if choose_row(model, y).is_some() {
+            if select_row(model, y).is_some() {
                 marks::mark_range(model);
             }
         }
         // The second click of a double click was meant for the previous view.
-        Pointed::Click(..) if model.now.saturating_sub(model.arrived) < DOUBLE_CLICK => {}
+        Pointed::Click(..) if model.now.saturating_sub(model.arrived) < DOUBLE_CLICK_WINDOW => {}
         Pointed::Click(x, y) if *model.view() == View::Wallboard => {
             match view::list_at(model, x, y) {
                 // Events have no list of their own, so open the object that the event concerns.
@@ -90,7 +90,7 @@ pub(super) fn point(model: &mut Model, pointed: Pointed, effects: &mut Vec<Effec
                 }
                 Some((view, selected)) => {
                     go(model, view, effects);
-                    model.set_place(Place { selected, is_new: true, ..model.place() });
+                    model.set_list_state(Place { selected, is_new: true, ..model.place() });
                 }
                 None => {}
             }
@@ -100,7 +100,7 @@ pub(super) fn point(model: &mut Model, pointed: Pointed, effects: &mut Vec<Effec
                 Some(cell) => {
                     let now_ms = model.now_ms();
                     model.timeline.go_to_cell(cell, now_ms);
-                    read_past(model, effects);
+                    read_history(model, effects);
                 }
                 None => click_row(model, (x, y), effects),
             }
@@ -119,14 +119,14 @@ fn click_row(model: &mut Model, (x, y): (u16, u16), effects: &mut Vec<Effect>) {
         if let Some(column) = column {
             sort_by(model, column);
         }
-    } else if choose_row(model, y) == Some(true) {
+    } else if select_row(model, y) == Some(true) {
         press(model, KeyPress::Enter, effects);
     }
 }
 
 /// Selects the row on line `y` and returns whether it was already selected, or `None` if there is
 /// no row.
-fn choose_row(model: &mut Model, y: u16) -> Option<bool> {
+fn select_row(model: &mut Model, y: u16) -> Option<bool> {
     let mut place = model.place();
     let listing = view::listing(model, model.view(), &place)?;
     // The headings take the first line.
@@ -136,10 +136,10 @@ fn choose_row(model: &mut Model, y: u16) -> Option<bool> {
     if at >= listing.total || y >= area.y + area.height {
         return None;
     }
-    let was_selected = at == place.at && place.is_in_sight(&listing);
+    let was_selected = at == place.at && place.is_selection_loaded(&listing);
     let height = usize::from(area.height).saturating_sub(1);
     place.move_by(at as isize - place.at as isize, &listing, height);
     drop(listing);
-    model.set_place(place);
+    model.set_list_state(place);
     Some(was_selected)
 }

@@ -7,7 +7,7 @@ use language::{rejection, tr};
 
 use super::explanation::EXPLAIN;
 use super::theme::Theme;
-use super::typed::{ELSEWHERE, THEME, has_plan, without_program};
+use super::typed::{LOCAL_COMMANDS, THEME, has_plan, strip_binary_name};
 use super::views::View;
 use crate::cli::{Cli, Command, NodeVerb, SnapshotVerb};
 use crate::options::Options;
@@ -56,7 +56,7 @@ pub const PROGRAMS: [&str; 17] = [
 
 /// Drops a pre-filled option that the operator replaced, as in `--until --for 2h`, and joins
 /// `tomorrow 8:00` so that it needs no quotes.
-fn tidied(words: Vec<String>) -> Vec<String> {
+fn normalise_words(words: Vec<String>) -> Vec<String> {
     let mut tidy: Vec<String> = Vec::with_capacity(words.len());
     for word in words {
         let last = tidy.last().map_or("", String::as_str);
@@ -81,19 +81,19 @@ fn tidied(words: Vec<String>) -> Vec<String> {
 ///
 /// Returns a message that describes the mistake and how to correct it.
 pub(crate) fn parse(text: &str) -> Result<PromptLine, String> {
-    let text = without_program(text);
+    let text = strip_binary_name(text);
     // A reason is plain text and may contain apostrophes.
     if let Some(rest) = text.trim().strip_prefix("elevate")
         && !rest.starts_with(char::is_alphanumeric)
     {
-        return elevate(rest);
+        return parse_elevate(rest);
     }
     let words = shlex::split(text).or_else(|| {
         // A name in a search may contain apostrophes too.
         let is_name = text.trim_start().starts_with("find ");
         is_name.then(|| text.split_whitespace().map(str::to_owned).collect())
     });
-    let words = tidied(words.ok_or_else(|| tr!("a quote is not closed"))?);
+    let words = normalise_words(words.ok_or_else(|| tr!("a quote is not closed"))?);
     let Some(first) = words.first() else {
         return Err(tr!("write a command, or the name of a view").into());
     };
@@ -162,7 +162,7 @@ fn elsewhere<'a>(line: impl Iterator<Item = &'a str>) -> Option<&'static str> {
     let matches = all.ignore_errors(true).try_get_matches_from(line).ok()?;
     let (noun, rest) = matches.subcommand()?;
     let verb = rest.subcommand_name().map(|verb| format!("{noun} {verb}"));
-    ELSEWHERE
+    LOCAL_COMMANDS
         .into_iter()
         .chain(PROGRAMS)
         .find(|other| *other == noun || Some(*other) == verb.as_deref())
@@ -176,7 +176,7 @@ fn view(name: &str) -> Option<View> {
     views.into_iter().find(|view| view.name() == name)
 }
 
-fn elevate(text: &str) -> Result<PromptLine, String> {
+fn parse_elevate(text: &str) -> Result<PromptLine, String> {
     let how = tr!("write `elevate 15m REASON`: for how long, and why; the audit trail keeps it");
     let (duration, reason) = text.trim().split_once(' ').ok_or(how)?;
     let duration: crate::centre_file::Duration = duration.parse().map_err(|_| how)?;

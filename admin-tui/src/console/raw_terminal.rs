@@ -28,7 +28,7 @@ impl RawTerminal {
 
     /// Re-enters raw mode after a suspension, since the shell may have changed the terminal's
     /// modes.
-    pub(super) fn take_again(&mut self) -> io::Result<()> {
+    pub(super) fn reenter_raw_mode(&mut self) -> io::Result<()> {
         disable_raw_mode()?;
         enable_raw_mode()?;
         self.screen.open()?;
@@ -51,12 +51,12 @@ impl Drop for RawTerminal {
 }
 
 /// Job control: suspending and resuming this process.
-pub(super) struct Job {
+pub(super) struct JobControl {
     stopped: unix::Signal,
     continued: unix::Signal,
 }
 
-impl Job {
+impl JobControl {
     /// Installs the signal handlers.
     pub(super) fn listen() -> io::Result<Self> {
         let listen = |kind: Signal| signal(SignalKind::from_raw(kind.as_raw()));
@@ -73,7 +73,7 @@ impl Job {
 
     /// Restores the terminal and suspends this process. Returns when it is resumed.
     pub(super) async fn stop(&mut self, terminal: &mut RawTerminal) -> io::Result<()> {
-        if !has_shell() {
+        if !has_job_control_shell() {
             return Ok(());
         }
         terminal.give_back()?;
@@ -81,13 +81,13 @@ impl Job {
         // The signal may stop another thread first, so wait for `SIGCONT` rather than assume that
         // the stop has happened.
         self.continued.recv().await;
-        terminal.take_again()
+        terminal.reenter_raw_mode()
     }
 }
 
 /// Returns whether a job-control shell can resume this process: it must lead its own process group
 /// in its parent's session. Otherwise it would stay suspended forever.
-fn has_shell() -> bool {
+fn has_job_control_shell() -> bool {
     let leads = getpgid(None).is_ok_and(|group| group == getpid());
     let session = getsid(None).ok();
     leads && session.is_some() && getppid().and_then(|parent| getsid(Some(parent)).ok()) == session

@@ -10,7 +10,7 @@ use client::{Client, ClientError};
 use proto::api::v1 as api;
 
 /// The refresh interval.
-const READ_AGAIN: Duration = Duration::from_secs(5);
+const REFRESH_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Why no agent is offered the first contact in a queue.
 #[derive(Clone, Debug, PartialEq)]
@@ -23,20 +23,20 @@ pub(crate) struct Reason {
 
 /// The most recent result and the refresh schedule.
 #[derive(Default)]
-pub(crate) struct Reasons {
+pub(crate) struct WaitReasons {
     /// When the next read is due.
     due: Duration,
-    /// Whether a read is in flight. A hung node may take longer than [`READ_AGAIN`].
+    /// Whether a read is in flight. A hung node may take longer than [`REFRESH_INTERVAL`].
     is_awaited: bool,
     told: Option<Reason>,
 }
 
-impl Reasons {
+impl WaitReasons {
     /// Returns whether a read is due and, if so, marks it as in flight.
     pub(crate) fn begin(&mut self, now: Duration) -> bool {
         let is_due = now >= self.due && !self.is_awaited;
         if is_due {
-            (self.due, self.is_awaited) = (now + READ_AGAIN, true);
+            (self.due, self.is_awaited) = (now + REFRESH_INTERVAL, true);
         }
         is_due
     }
@@ -75,9 +75,9 @@ mod tests {
 
     #[test]
     fn read_is_not_repeated_while_in_flight() {
-        let mut reasons = Reasons::default();
-        assert!(reasons.begin(Duration::ZERO) && !reasons.begin(2 * READ_AGAIN));
+        let mut reasons = WaitReasons::default();
+        assert!(reasons.begin(Duration::ZERO) && !reasons.begin(2 * REFRESH_INTERVAL));
         reasons.take(None);
-        assert!(reasons.begin(2 * READ_AGAIN) && !reasons.begin(2 * READ_AGAIN));
+        assert!(reasons.begin(2 * REFRESH_INTERVAL) && !reasons.begin(2 * REFRESH_INTERVAL));
     }
 }

@@ -13,9 +13,9 @@ use super::past_event::PastEvent;
 /// The number of events kept, more than fit on a screen.
 const EVENTS_MAX: usize = 100;
 /// How far back the first read goes.
-const LOOKED_BACK_MS: u64 = 24 * 3_600_000;
+const LOOKBACK_MS: u64 = 24 * 3_600_000;
 /// The overlap between reads, since the previous node may have been lagging.
-const AGAIN_MS: u64 = 60_000;
+const OVERLAP_MS: u64 = 60_000;
 /// Events per page.
 const PAGE: u32 = 1_000;
 /// The maximum number of pages read per query.
@@ -33,10 +33,10 @@ pub(crate) struct RecentEvents {
 
 impl RecentEvents {
     /// Returns the log time at which the next read starts.
-    pub(crate) fn next_from(&self, now_ms: u64) -> u64 {
+    pub(crate) fn next_start_ms(&self, now_ms: u64) -> u64 {
         match self.read_ms {
-            Some(read_ms) => read_ms.saturating_sub(AGAIN_MS),
-            None => now_ms.saturating_sub(LOOKED_BACK_MS),
+            Some(read_ms) => read_ms.saturating_sub(OVERLAP_MS),
+            None => now_ms.saturating_sub(LOOKBACK_MS),
         }
     }
 
@@ -55,7 +55,7 @@ impl RecentEvents {
         all.retain(|event| !known.contains(&event.id) && !event.is_minor());
         all.append(&mut self.events);
         all.sort_by_key(|event| Reverse(event.at_ms));
-        PastEvent::tell_alarms(&mut all);
+        PastEvent::reword_alarms(&mut all);
         all.truncate(EVENTS_MAX);
         self.events = all;
     }
@@ -202,9 +202,9 @@ mod tests {
     #[test]
     fn event_read_twice_is_listed_once() {
         let mut recent = RecentEvents::default();
-        assert_eq!(recent.next_from(100_000_000), 100_000_000 - LOOKED_BACK_MS);
+        assert_eq!(recent.next_start_ms(100_000_000), 100_000_000 - LOOKBACK_MS);
         recent.take(70_000, Some(vec![leads(9, 60_000), leads(7, 50_000)]));
-        assert_eq!(recent.next_from(100_000_000), 10_000);
+        assert_eq!(recent.next_start_ms(100_000_000), 10_000);
         // The previous node did not have the second event yet.
         recent.take(80_000, Some(vec![leads(9, 60_000), leads(8, 55_000), leads(7, 50_000)]));
         let times: Vec<_> = recent.events.iter().map(|event| event.at_ms).collect();

@@ -19,7 +19,7 @@ use super::model::Model;
 use super::view;
 
 /// The sequence that disables mouse reporting.
-const NO_MOUSE: &[u8] = b"\x1b[?1006l\x1b[?1000l";
+const DISABLE_MOUSE: &[u8] = b"\x1b[?1006l\x1b[?1000l";
 
 /// A screen on any writer. The session supplies its size.
 pub(crate) struct Screen<W: Write> {
@@ -54,7 +54,7 @@ impl<W: Write> Screen<W> {
     /// movement, which would burden slow links.
     pub(crate) fn point(&mut self, takes: bool) -> io::Result<()> {
         self.points = takes;
-        self.out.write_all(if takes { b"\x1b[?1000h\x1b[?1006h" } else { NO_MOUSE })?;
+        self.out.write_all(if takes { b"\x1b[?1000h\x1b[?1006h" } else { DISABLE_MOUSE })?;
         self.out.flush()
     }
 
@@ -67,7 +67,7 @@ impl<W: Write> Screen<W> {
 
     /// Restores the terminal's screen and modes.
     pub(crate) fn close(&mut self) -> io::Result<()> {
-        self.out.write_all(NO_MOUSE)?;
+        self.out.write_all(DISABLE_MOUSE)?;
         self.out.queue(DisableBracketedPaste)?.queue(LeaveAlternateScreen)?.queue(cursor::Show)?;
         self.out.flush()
     }

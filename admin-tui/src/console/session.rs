@@ -21,17 +21,17 @@ use tokio::time::{Instant, sleep_until, timeout};
 
 use super::ConsoleArgs;
 use super::completion;
-use super::demonstration::{self, Demonstration, Mishap, Spectacle};
+use super::demonstration::{self, DemoFault, DemoState, Demonstration};
 use super::failover;
 use super::feed;
 use super::finding;
-use super::frames::Frames;
+use super::frames::FrameScheduler;
 use super::hours;
 use super::key::Keyboard;
-use super::model::{ACTS_MAX, Model};
+use super::model::{AUDIT_ENTRIES_MAX, Model};
 use super::nodes::Nodes;
 use super::pointer::Pointed;
-use super::raw_terminal::{Job, RawTerminal};
+use super::raw_terminal::{JobControl, RawTerminal};
 use super::reasons;
 use super::recent_events;
 use super::theme::Look;
@@ -42,18 +42,18 @@ use super::waits;
 use super::worker::{self, Nobody, Waiting};
 use crate::access::Access;
 use crate::cli::{Islands, last_drills, trail};
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
-use crate::options::{OnIsland, Options};
+use crate::options::{IslandConnection, Options};
 use crate::output::plain;
 use crate::stop::Stop;
 
 /// The tick interval.
-const TICK_EVERY: Duration = Duration::from_secs(1);
+const TICK_INTERVAL: Duration = Duration::from_secs(1);
 /// The capacity of the session's message channel.
 const MESSAGES_MAX: usize = 64;
 /// The timeout for dropping write access on exit, long enough for a distant cluster.
-const LEAVE_WITHIN: Duration = Duration::from_secs(5);
+const DROP_ELEVATION_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Runs a session until the operator quits, a signal arrives, the sender of `notes` is dropped, or
 /// the SSH login ends.
@@ -86,7 +86,7 @@ pub(super) fn run(
     let mut model = Model::new(look, size().map_err(broken)?, first);
     model.welcome = args.welcome;
     if args.demonstration.is_some() {
-        model.demonstration = Some(Spectacle::default());
+        model.demonstration = Some(DemoState::default());
         // Leave the mouse to the terminal, so that the demo's URLs can be clicked and copied.
         model.points = false;
         terminal.screen.point(false).map_err(broken)?;
@@ -104,7 +104,7 @@ pub(super) fn run(
                     _ = quit.recv() => {}
                 }
             };
-            let job = Job::listen()?;
+            let job = JobControl::listen()?;
             io::Result::Ok(
                 serve(
                     options,
@@ -122,7 +122,7 @@ pub(super) fn run(
     drop(terminal);
     if let Some(given_back) = given_back {
         // On failure, the elevation expires by itself.
-        _ = runtime.block_on(async { timeout(LEAVE_WITHIN, given_back).await });
+        _ = runtime.block_on(async { timeout(DROP_ELEVATION_TIMEOUT, given_back).await });
     }
     // Do not wait for pending reads.
     runtime.shutdown_background();
@@ -145,7 +145,7 @@ async fn serve(
     options: &Options,
     nodes: Nodes,
     mut model: Model,
-    terminal: (&mut RawTerminal, Job),
+    terminal: (&mut RawTerminal, JobControl),
     ended: impl Future<Output = ()>,
     notes: mpsc::UnboundedReceiver<String>,
     demonstration: Option<Demonstration>,
@@ -156,13 +156,13 @@ async fn serve(
     let (look_at, wanted) = watch::channel(model.looked_at.clone());
     let (client, members, island) = (nodes.client(), nodes.members(), nodes.island());
     let mut following = tokio::spawn(feed::follow(nodes, begun, wanted, told.clone()));
-    let noted = pass_on(notes, told.clone());
+    let noted = forward_notes(notes, told.clone());
     let mut over = None;
     let ended = async {
         tokio::select! {
             () = ended => {}
             () = noted => {}
-            error = log_in_over(&mut following) => over = Some(error),
+            error = wait_for_login_end(&mut following) => over = Some(error),
         }
     };
     let lose = demonstration.map(|Demonstration { lose, story }| {
@@ -171,14 +171,14 @@ async fn serve(
         lose
     });
     let (options, waiting) = (options.clone(), Waiting::default());
-    let hands = Hands { options, client, members, island, told, waiting, look_at, lose };
-    let done = converse(&hands, &mut messages, &mut model, terminal, begun, ended).await;
+    let hands = EffectExecutor { options, client, members, island, told, waiting, look_at, lose };
+    let done = run_event_loop(&hands, &mut messages, &mut model, terminal, begun, ended).await;
     following.abort();
     (done, over, hands.leave(&model))
 }
 
 /// Completes when the login has ended and no node will respond again.
-async fn log_in_over(following: &mut JoinHandle<Option<ClientError>>) -> ClientError {
+async fn wait_for_login_end(following: &mut JoinHandle<Option<ClientError>>) -> ClientError {
     match following.await {
         Ok(Some(error)) => error,
         // The session is ending anyway.
@@ -187,7 +187,7 @@ async fn log_in_over(following: &mut JoinHandle<Option<ClientError>>) -> ClientE
 }
 
 /// Forwards the caller's notes to the session until their sender is dropped.
-async fn pass_on(mut notes: mpsc::UnboundedReceiver<String>, told: mpsc::Sender<Message>) {
+async fn forward_notes(mut notes: mpsc::UnboundedReceiver<String>, told: mpsc::Sender<Message>) {
     while let Some(text) = notes.recv().await {
         // This fails only once the session has ended.
         _ = told.send(Message::Noted(text)).await;
@@ -195,18 +195,18 @@ async fn pass_on(mut notes: mpsc::UnboundedReceiver<String>, told: mpsc::Sender<
 }
 
 /// Handles input and responses and draws frames, until the operator quits or the terminal is gone.
-async fn converse(
-    hands: &Hands,
+async fn run_event_loop(
+    hands: &EffectExecutor,
     messages: &mut mpsc::Receiver<Message>,
     model: &mut Model,
-    (terminal, mut job): (&mut RawTerminal, Job),
+    (terminal, mut job): (&mut RawTerminal, JobControl),
     begun: Instant,
     ended: impl Future<Output = ()>,
 ) -> io::Result<()> {
     // Never polled after completion, because the session then exits.
     let mut ended = pin!(ended);
     let (mut keys, mut keyboard) = (EventStream::new(), Keyboard::default());
-    let (mut frames, mut tick) = (Frames::default(), begun);
+    let (mut frames, mut tick) = (FrameScheduler::default(), begun);
     // A second key that arrived together with the previous one.
     let mut second = None;
     loop {
@@ -251,9 +251,9 @@ async fn converse(
                 match stops {
                     true => job.stop(terminal).await?,
                     // The console was stopped without a chance to restore the terminal.
-                    false => terminal.take_again()?,
+                    false => terminal.reenter_raw_mode()?,
                 }
-                resized()?
+                resize_message()?
             }
             () = sleep_until(next_frame.min(tick)) => {
                 if Instant::now() < tick {
@@ -264,7 +264,7 @@ async fn converse(
                 match size().ok().filter(|size| *size != model.size) {
                     Some((width, height)) => Message::Resized(width, height),
                     None => {
-                        tick = Instant::now() + TICK_EVERY;
+                        tick = Instant::now() + TICK_INTERVAL;
                         Message::Tick
                     }
                 }
@@ -279,7 +279,7 @@ async fn converse(
                 Effect::Point(takes) => terminal.screen.point(takes)?,
                 Effect::Stop => {
                     job.stop(terminal).await?;
-                    effects.extend(frames.update(model, begun.elapsed(), resized()?));
+                    effects.extend(frames.update(model, begun.elapsed(), resize_message()?));
                 }
                 effect => hands.carry_out(effect),
             }
@@ -288,31 +288,31 @@ async fn converse(
 }
 
 /// Reads the terminal's size after a suspension.
-fn resized() -> io::Result<Message> {
+fn resize_message() -> io::Result<Message> {
     size().map(|(width, height)| Message::Resized(width, height))
 }
 
 /// Executes a session's effects.
-struct Hands {
+struct EffectExecutor {
     options: Options,
     /// The client that shares the feed's connections.
     client: watch::Receiver<Client>,
     /// The client for the cluster's members.
     members: watch::Receiver<Client>,
     /// The island on screen, or `None` for the cluster.
-    island: watch::Receiver<Option<OnIsland>>,
+    island: watch::Receiver<Option<IslandConnection>>,
     told: mpsc::Sender<Message>,
     waiting: Waiting,
     look_at: watch::Sender<api::FollowRequest>,
     /// Injects faults, in the demo only.
-    lose: Option<mpsc::UnboundedSender<Mishap>>,
+    lose: Option<mpsc::UnboundedSender<DemoFault>>,
 }
 
-impl Hands {
+impl EffectExecutor {
     fn carry_out(&self, effect: Effect) {
         match effect {
             // This fails only once the session is ending.
-            Effect::LookAt(rows) => _ = self.look_at.send(rows),
+            Effect::Subscribe(rows) => _ = self.look_at.send(rows),
             Effect::Run { task, line, elevation, reason } => {
                 let (options, told, waiting) = (self.options(), &self.told, &self.waiting);
                 worker::begin(&options, elevation, task, line, reason, told, waiting);
@@ -330,14 +330,14 @@ impl Hands {
             Effect::Find { number, line } => self.ask(move |options| {
                 Some(Message::Found { number, found: finding::read(options, &line) })
             }),
-            Effect::ReadCourse { number, loss, now_ms } => self.ask(move |options| {
-                let course = Conversation::open(options)
+            Effect::ReadFailoverTimeline { number, loss, now_ms } => self.ask(move |options| {
+                let course = ClusterConnection::open(options)
                     .and_then(|conversation| failover::read(&conversation, &loss, now_ms));
                 Some(Message::Course { number, course: course.map(Box::new) })
             }),
             Effect::ReadDrills(number) => self.ask(move |options| {
-                let drills =
-                    Conversation::open(options).and_then(|conversation| last_drills(&conversation));
+                let drills = ClusterConnection::open(options)
+                    .and_then(|conversation| last_drills(&conversation));
                 Some(Message::Drills { number, drills })
             }),
             Effect::ReadIslands => {
@@ -347,40 +347,40 @@ impl Hands {
                     _ = told.send(Message::Islands(Islands::read(&client).await)).await;
                 });
             }
-            Effect::ReadTrail { number, from_ms } => self.ask(move |options| {
-                let acts = Conversation::open(options)
-                    .and_then(|conversation| trail(&conversation, from_ms, ACTS_MAX));
+            Effect::ReadAuditLog { number, from_ms } => self.ask(move |options| {
+                let acts = ClusterConnection::open(options)
+                    .and_then(|conversation| trail(&conversation, from_ms, AUDIT_ENTRIES_MAX));
                 Some(Message::Trail { number, acts })
             }),
-            Effect::ReadHappened { number, from_ms, to_ms } => {
+            Effect::ReadEventRange { number, from_ms, to_ms } => {
                 self.read(move |client| async move {
                     let events = recent_events::read(&client, from_ms, to_ms).await;
                     Message::Happened { number, to_ms, events }
                 })
             }
-            Effect::ReadHours { from_ms, to_ms } => self.ask(move |options| {
-                let rows = Conversation::open(options)
+            Effect::ReadServiceLevels { from_ms, to_ms } => self.ask(move |options| {
+                let rows = ClusterConnection::open(options)
                     .and_then(|conversation| hours::read(&conversation, from_ms, to_ms));
                 Some(Message::Hours { to_ms, rows: rows.ok() })
             }),
             Effect::ReadAgents(text) => self.read(move |client| async move {
                 Message::Agents(completion::read(&client, &text).await.unwrap_or_default())
             }),
-            Effect::ReadReason(queue) => self.read(move |client| async move {
+            Effect::ReadWaitReason(queue) => self.read(move |client| async move {
                 Message::Reason(reasons::read(&client, &queue).await.unwrap_or_default())
             }),
-            Effect::ReadPast { number, window, before } => self.ask(move |options| {
-                let past = Conversation::open(options)
+            Effect::ReadHistory { number, window, before } => self.ask(move |options| {
+                let past = ClusterConnection::open(options)
                     .and_then(|conversation| timeline::read(&conversation, window, before));
                 Some(Message::Past { number, past: past.map(Box::new) })
             }),
-            Effect::ReadServed { moment_ms, until_ms } => self.ask(move |options| {
-                let served = Conversation::open(options)
+            Effect::ReadBacklogCleared { moment_ms, until_ms } => self.ask(move |options| {
+                let served = ClusterConnection::open(options)
                     .and_then(|conversation| waits::read(&conversation, moment_ms, until_ms));
                 Some(Message::Served { moment_ms, served_ms: served.unwrap_or_default() })
             }),
             Effect::LookUp { task, request } => self.ask(move |options| {
-                let known = Conversation::open(options).and_then(|conversation| {
+                let known = ClusterConnection::open(options).and_then(|conversation| {
                     let id = request.0.to_be_bytes().to_vec();
                     conversation.ask(|client| async move { client.outcome_of(id.into()).await })
                 });
@@ -392,10 +392,10 @@ impl Hands {
                     Ok(None) => Trace::None,
                     Err(_) => Trace::Unheard,
                 };
-                Some(Message::LookedUp { task, trace })
+                Some(Message::LookupResult { task, trace })
             }),
             Effect::Elevate(duration, reason) => self.ask(move |options| {
-                let elevated = Conversation::open(options).and_then(|conversation| {
+                let elevated = ClusterConnection::open(options).and_then(|conversation| {
                     conversation.ask(|client| async move {
                         client.elevate(duration, reason.as_str()).await
                     })
@@ -418,7 +418,7 @@ impl Hands {
         let options = self.options();
         tokio::task::spawn_blocking(move || {
             // On failure, the elevation expires by itself.
-            _ = Conversation::open(&options).and_then(|conversation| {
+            _ = ClusterConnection::open(&options).and_then(|conversation| {
                 conversation.ask(|client| async move { client.step_down(number).await })
             });
         })

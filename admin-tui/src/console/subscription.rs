@@ -3,7 +3,7 @@
 use acd::board::Doing;
 use acd::ids::{QueueId, SiteId};
 use acd::limits::LABEL_BYTES_MAX;
-use language::{Sought, fixed, tr};
+use language::{SearchTerm, fixed, tr};
 use proto::api::v1 as api;
 use proto::api::v1::follow_request::{AgentWindow, ContactWindow, Rows, Word};
 use proto::stored::v1::Channel;
@@ -38,7 +38,7 @@ impl Model {
             }
             View::Contacts(queue) => {
                 let sites = self.board().map_or(&[][..], |board| &board.sites);
-                Some(Rows::Contacts(contacts(queue, &place, sites, skip, size)))
+                Some(Rows::Contacts(contact_window(queue, &place, sites, skip, size)))
             }
             // Keep the rows of the list behind a text view, so that keys work as soon as it is
             // closed.
@@ -92,7 +92,7 @@ const CONTACT_ORDERS: [api::ContactOrder; 6] = [
 ];
 
 /// Returns the columns that the node sorts by for a view, or `None` if the console sorts locally.
-pub(crate) fn columns_of_node(view: &View) -> Option<&'static [usize]> {
+pub(crate) fn node_sorted_columns(view: &View) -> Option<&'static [usize]> {
     match view {
         View::Agents => Some(AGENT_COLUMNS),
         View::Contacts(_) => Some(CONTACT_COLUMNS),
@@ -115,9 +115,9 @@ const WORDS_MAX: usize = 32;
 /// Builds a filter word, together with the states or kinds in `called` whose localised names match
 /// it.
 fn word<'a>(text: &str, called: impl IntoIterator<Item = (&'a str, String)>) -> Word {
-    let sought = Sought::new(text);
+    let sought = SearchTerm::new(text);
     let meant = called.into_iter().filter(|(_, name)| sought.is_in(&language::fold(name)));
-    Word { text: short(text), means: meant.map(|(state, _)| state.to_owned()).collect() }
+    Word { text: truncate_search(text), means: meant.map(|(state, _)| state.to_owned()).collect() }
 }
 
 /// Builds the agent request for a filter such as `anna site:lviv queue:billing is:ready`.
@@ -168,12 +168,18 @@ fn agents(place: &Place, skip: u64, size: u32) -> AgentWindow {
         states.chain([("long", tr!("long").to_owned())])
     };
     window.words = text.iter().take(WORDS_MAX).map(|text| word(text, called())).collect();
-    window.text = short(&text.join(" "));
+    window.text = truncate_search(&text.join(" "));
     window
 }
 
 /// Builds the request for the contacts waiting in a queue.
-fn contacts(queue: &str, place: &Place, sites: &[SiteRow], skip: u64, size: u32) -> ContactWindow {
+fn contact_window(
+    queue: &str,
+    place: &Place,
+    sites: &[SiteRow],
+    skip: u64,
+    size: u32,
+) -> ContactWindow {
     let order = order_of(place.order, CONTACT_COLUMNS, &CONTACT_ORDERS).unwrap_or_default();
     let kinds = || {
         let all = client::labels::all::<Channel>().map(labels::channel);
@@ -182,7 +188,7 @@ fn contacts(queue: &str, place: &Place, sites: &[SiteRow], skip: u64, size: u32)
     let words = place.filter.split_whitespace().take(WORDS_MAX);
     ContactWindow {
         queue: queue.to_owned(),
-        text: short(&place.filter),
+        text: truncate_search(&place.filter),
         skip,
         size,
         words: words.map(|text| word(text, kinds())).collect(),
@@ -192,7 +198,7 @@ fn contacts(queue: &str, place: &Place, sites: &[SiteRow], skip: u64, size: u32)
 }
 
 /// Truncates `text` to the maximum length that a node searches for.
-fn short(text: &str) -> String {
+fn truncate_search(text: &str) -> String {
     let mut end = text.len().min(LABEL_BYTES_MAX);
     while !text.is_char_boundary(end) {
         end -= 1;

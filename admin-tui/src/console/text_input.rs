@@ -25,7 +25,7 @@ impl TextInput {
     }
 
     /// Creates an input with the cursor between `before` and `after`.
-    pub(crate) fn around(before: String, after: &str) -> Self {
+    pub(crate) fn with_cursor_between(before: String, after: &str) -> Self {
         Self { cursor: before.len(), text: before + after }
     }
 

@@ -14,22 +14,22 @@ use proto::api::v1::watch_request::Kind;
 use super::board::Board;
 use super::hours::Hours;
 use super::past_event::PastEvent;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::Failure;
 
 const MINUTE_MS: u64 = 60_000;
 const HOUR_MS: u64 = 60 * MINUTE_MS;
 /// The time spans that the chart can show.
-const SPANS_MS: [u64; 5] =
+const CHART_SPANS_MS: [u64; 5] =
     [30 * MINUTE_MS, 4 * HOUR_MS, 24 * HOUR_MS, 7 * 24 * HOUR_MS, 31 * 24 * HOUR_MS];
 /// Index of the initial span.
-const SPAN_FIRST: usize = 1;
+const INITIAL_SPAN: usize = 1;
 /// Retry delay after a request fails or no node has a dashboard snapshot.
-const TRY_AGAIN: Duration = Duration::from_secs(5);
+const RETRY_DELAY: Duration = Duration::from_secs(5);
 /// Events per request. Most may be checkpoints, which are not displayed.
-const EVENTS_ASKED: u32 = 1_000;
+const EVENTS_PAGE_SIZE: u32 = 1_000;
 /// Target length of the event list. Older events are fetched until it is reached.
-pub(crate) const HAPPENED_MAX: usize = 300;
+pub(crate) const LISTED_EVENTS_MAX: usize = 300;
 /// Maximum event requests per window. Each covers at least half an hour of a busy centre.
 const PAGES_MAX: usize = 50;
 
@@ -107,8 +107,8 @@ impl Timeline {
     /// Opens the timeline at the present.
     pub(crate) fn open(&mut self, now_ms: u64, cells: u32) {
         let contacts = self.window.is_some_and(|window| window.contacts);
-        self.span = SPAN_FIRST;
-        let from_ms = now_ms.saturating_sub(SPANS_MS[self.span]);
+        self.span = INITIAL_SPAN;
+        let from_ms = now_ms.saturating_sub(CHART_SPANS_MS[self.span]);
         let window = Window { at_ms: now_ms, from_ms, to_ms: now_ms, cells, contacts };
         *self = Self {
             window: Some(window),
@@ -167,17 +167,17 @@ impl Timeline {
     /// Widens or narrows the span around the selected moment.
     pub(crate) fn zoom(&mut self, shows_more: bool, now_ms: u64) {
         self.span = match shows_more {
-            true => (self.span + 1).min(SPANS_MS.len() - 1),
+            true => (self.span + 1).min(CHART_SPANS_MS.len() - 1),
             false => self.span.saturating_sub(1),
         };
-        let span = SPANS_MS[self.span];
+        let span = CHART_SPANS_MS[self.span];
         let Some(window) = &mut self.window else { return };
         window.to_ms = window.at_ms.saturating_add(span / 2).clamp(span, now_ms.max(span));
         window.from_ms = window.to_ms - span;
     }
 
     /// Toggles the list between contact events and cluster-level events.
-    pub(crate) fn show_contacts(&mut self) {
+    pub(crate) fn toggle_contact_events(&mut self) {
         if let Some(window) = &mut self.window {
             window.contacts = !window.contacts;
         }
@@ -213,23 +213,24 @@ impl Timeline {
                 self.failure = None;
                 if before.is_none() {
                     self.told = Some(window);
-                    self.board = screen.and_then(|screen| Board::of_the_past(screen, now).ok());
+                    self.board = screen.and_then(|screen| Board::historical(screen, now).ok());
                     self.points = points;
                     self.happened.clear();
                     self.pages = 0;
                 }
                 self.happened.extend(PastEvent::all(events));
-                PastEvent::tell_alarms(&mut self.happened);
+                PastEvent::reword_alarms(&mut self.happened);
                 self.pages += 1;
-                let has_enough = self.happened.len() >= HAPPENED_MAX || self.pages >= PAGES_MAX;
+                let has_enough =
+                    self.happened.len() >= LISTED_EVENTS_MAX || self.pages >= PAGES_MAX;
                 self.next = next.filter(|_| !has_enough);
                 if self.next.is_none() && self.board.is_none() {
-                    self.again_at = now + TRY_AGAIN;
+                    self.again_at = now + RETRY_DELAY;
                 }
             }
             Err(failure) => {
                 self.failure = Some(failure.why);
-                self.try_at = now + TRY_AGAIN;
+                self.try_at = now + RETRY_DELAY;
             }
         }
     }
@@ -237,7 +238,7 @@ impl Timeline {
 
 /// Fetches the history for `window`. With `before`, fetches only events before that log index.
 pub(super) fn read(
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     window: Window,
     before: Option<u64>,
 ) -> Result<Past, Failure> {
@@ -252,7 +253,7 @@ pub(super) fn read(
         from_ms: at_ms.saturating_sub(to_ms - from_ms),
         to_ms: until_ms,
         kinds,
-        size: EVENTS_ASKED,
+        size: EVENTS_PAGE_SIZE,
         before,
     };
     let curve = api::GetCurveRequest { from_ms, to_ms: to_ms + 1, points: cells };
@@ -316,7 +317,7 @@ mod tests {
         assert!(!timeline.is_told(), "that was the answer before");
         timeline.take(second, nothing(None), at);
         assert!(timeline.is_told() && timeline.ask(at).is_none());
-        let again = timeline.ask(at + TRY_AGAIN);
+        let again = timeline.ask(at + RETRY_DELAY);
         assert!(again.is_some(), "a node may have the board by then");
     }
 

@@ -9,16 +9,16 @@ use std::time::Duration;
 use super::board::Board;
 use super::figures::wait_tone;
 use super::theme::Tone;
-use crate::cli::{QueueRow, UNSERVED};
+use crate::cli::{QueueRow, UNSERVED_PREFIX};
 
 /// How long a queue's state must stay improved before it moves down.
-const CALM: Duration = Duration::from_secs(60);
+const RECOVERY_DELAY: Duration = Duration::from_secs(60);
 /// Id prefix of the alarm for a queue that misses its service level target.
-const BEHIND: &str = "queue-behind:";
+const BEHIND_ALARM_PREFIX: &str = "queue-behind:";
 
 /// A queue's problem, most severe first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Trouble {
+pub(crate) enum QueueProblem {
     /// No agent can serve the waiting contacts.
     Unserved,
     /// A contact has been waiting far too long.
@@ -28,18 +28,18 @@ pub(crate) enum Trouble {
     None,
 }
 
-impl Trouble {
+impl QueueProblem {
     fn of(board: &Board, queue: &QueueRow) -> Self {
         let has_alarm = |kind: &str| {
             let mut alarms = board.alarms.iter();
             alarms.any(|alarm| alarm.id.strip_prefix(kind) == Some(&*queue.id))
         };
         let wait = wait_tone(queue.oldest_wait_ms.unwrap_or(0), queue.target.within_ms);
-        if queue.unserved > 0 || has_alarm(UNSERVED) {
+        if queue.unserved > 0 || has_alarm(UNSERVED_PREFIX) {
             Self::Unserved
         } else if wait == Tone::Critical {
             Self::Stuck
-        } else if has_alarm(BEHIND) {
+        } else if has_alarm(BEHIND_ALARM_PREFIX) {
             Self::Behind
         } else {
             Self::None
@@ -49,24 +49,25 @@ impl Trouble {
 
 /// The problem that each queue is ranked by, and when it was last observed.
 #[derive(Default)]
-pub(crate) struct Troubles(BTreeMap<String, (Trouble, Duration)>);
+pub(crate) struct QueueProblems(BTreeMap<String, (QueueProblem, Duration)>);
 
-impl Troubles {
+impl QueueProblems {
     /// Updates the ranking from a new dashboard snapshot.
     pub(crate) fn take(&mut self, board: &Board, now: Duration) {
         let place = |queue: &QueueRow| {
-            let present = Trouble::of(board, queue);
+            let present = QueueProblem::of(board, queue);
             let kept = self.0.get(&queue.id).copied();
-            let kept =
-                kept.filter(|(trouble, at)| *trouble < present && now.saturating_sub(*at) < CALM);
+            let kept = kept.filter(|(trouble, at)| {
+                *trouble < present && now.saturating_sub(*at) < RECOVERY_DELAY
+            });
             (queue.id.clone(), kept.unwrap_or((present, now)))
         };
         self.0 = board.queues.iter().map(place).collect();
     }
 
     /// Returns the problem that `queue` is ranked by on `board`.
-    pub(crate) fn of(&self, board: &Board, queue: &QueueRow) -> Trouble {
+    pub(crate) fn of(&self, board: &Board, queue: &QueueRow) -> QueueProblem {
         let kept = self.0.get(&queue.id).filter(|_| !board.is_past);
-        kept.map_or_else(|| Trouble::of(board, queue), |(trouble, _)| *trouble)
+        kept.map_or_else(|| QueueProblem::of(board, queue), |(trouble, _)| *trouble)
     }
 }

@@ -16,7 +16,7 @@ use crate::codes::explained;
 /// The command that switches the theme.
 pub(super) const THEME: &str = "theme";
 /// Console-only commands.
-const OWN: [(&str, &str); 5] = [
+const CONSOLE_COMMANDS: [(&str, &str); 5] = [
     (EXPLAIN, "explain CODE: what an error means, and what to do"),
     (THEME, "theme light: for a light background; others are default and mono"),
     ("elevate", "elevate 15m REASON: the right to change something, for a while"),
@@ -24,13 +24,13 @@ const OWN: [(&str, &str); 5] = [
     ("quit", "leaves the console"),
 ];
 /// Commands that act on the local machine and are not offered in the console.
-pub(super) const ELSEWHERE: [&str; 2] = ["context", "snapshot restore"];
+pub(super) const LOCAL_COMMANDS: [&str; 2] = ["context", "snapshot restore"];
 /// Maximum number of suggestions shown.
 const SUGGESTIONS_MAX: usize = 8;
 
 /// Strips a leading shell prompt and binary name, because operators paste shell commands from
 /// guides and the undo column.
-pub(super) fn without_program(text: &str) -> &str {
+pub(super) fn strip_binary_name(text: &str) -> &str {
     let line = text.trim_start();
     let line = line.strip_prefix("$ ").map_or(line, str::trim_start);
     match line.strip_prefix("quorumcall") {
@@ -40,18 +40,20 @@ pub(super) fn without_program(text: &str) -> &str {
 }
 
 /// Names of values that are free text in any script.
-const PROSE: [&str; 4] = ["CUSTOMER", "NAME", "TEXT", "WORD"];
+const FREE_TEXT_VALUES: [&str; 4] = ["CUSTOMER", "NAME", "TEXT", "WORD"];
 
 /// Returns whether the next word is free text rather than a command, option or object name.
-fn is_prose(before: &str) -> bool {
-    let line = without_program(before);
+fn is_free_text(before: &str) -> bool {
+    let line = strip_binary_name(before);
     // Inside quotes.
     if shlex::split(line).is_none() {
         return true;
     }
     match line.split_once(' ') {
         Some(("elevate", rest)) => rest.trim_start().contains(' '),
-        _ => Named::of(line).value().is_some_and(|value| PROSE.contains(&value.as_str())),
+        _ => PartialCommand::of(line)
+            .value()
+            .is_some_and(|value| FREE_TEXT_VALUES.contains(&value.as_str())),
     }
 }
 
@@ -59,7 +61,7 @@ fn is_prose(before: &str) -> bool {
 /// is expected after `before`.
 pub(super) fn meant(before: &str, key: KeyPress) -> KeyPress {
     match key {
-        KeyPress::Char(c) if !c.is_ascii() && !is_prose(before) => key.shortcut(),
+        KeyPress::Char(c) if !c.is_ascii() && !is_free_text(before) => key.shortcut(),
         key => key,
     }
 }
@@ -68,7 +70,7 @@ pub(super) fn meant(before: &str, key: KeyPress) -> KeyPress {
 pub(crate) fn commands() -> Vec<(String, String)> {
     // Cached: building the parser is slower than drawing a frame, so key presses would back up in
     // the help view.
-    static OF_THE_PARSER: LazyLock<Vec<(String, Option<StyledStr>)>> = LazyLock::new(|| {
+    static CLI_COMMANDS: LazyLock<Vec<(String, Option<StyledStr>)>> = LazyLock::new(|| {
         let (command, mut all) = (Cli::command(), Vec::new());
         for noun in command.get_subcommands().filter(|noun| !noun.is_hide_set()) {
             let name = noun.get_name();
@@ -81,35 +83,35 @@ pub(crate) fn commands() -> Vec<(String, String)> {
                 all.push((name.into(), noun.get_about().cloned()));
             }
         }
-        all.retain(|(name, _)| is_used_here(name));
+        all.retain(|(name, _)| is_offered_in_console(name));
         all
     });
-    let own = OWN.map(|(name, about)| (name.into(), fixed(about).into()));
+    let own = CONSOLE_COMMANDS.map(|(name, about)| (name.into(), fixed(about).into()));
     let others =
-        OF_THE_PARSER.iter().map(|(name, about)| (name.clone(), described(about.as_ref())));
+        CLI_COMMANDS.iter().map(|(name, about)| (name.clone(), translate_help(about.as_ref())));
     own.into_iter().chain(others).collect()
 }
 
 /// Returns whether `command` is offered in the console.
-fn is_used_here(command: &str) -> bool {
-    let mut elsewhere = ELSEWHERE.into_iter();
+fn is_offered_in_console(command: &str) -> bool {
+    let mut elsewhere = LOCAL_COMMANDS.into_iter();
     !elsewhere.any(|other| format!("{command} ").starts_with(&format!("{other} ")))
 }
 
 /// Translates a CLI help text into the operator's language.
-pub(super) fn described(about: Option<&StyledStr>) -> String {
+pub(super) fn translate_help(about: Option<&StyledStr>) -> String {
     about.map(|about| language::text(&about.to_string()).into_owned()).unwrap_or_default()
 }
 
 /// Returns the name and description of the console-only command that the line starts with, if any.
-pub(crate) fn own_command(before: &str) -> Option<(String, String)> {
-    let (first, _) = without_program(before).split_once(' ')?;
-    let (name, about) = OWN.into_iter().find(|(name, _)| *name == first)?;
+pub(crate) fn console_command(before: &str) -> Option<(String, String)> {
+    let (first, _) = strip_binary_name(before).split_once(' ')?;
+    let (name, about) = CONSOLE_COMMANDS.into_iter().find(|(name, _)| *name == first)?;
     Some((name.into(), fixed(about).into()))
 }
 
 /// The command parsed from a partial line.
-struct Named<'a> {
+struct PartialCommand<'a> {
     command: clap::Command,
     /// The noun and verb, each followed by a space.
     path: String,
@@ -119,9 +121,9 @@ struct Named<'a> {
     begun: &'a str,
 }
 
-impl<'a> Named<'a> {
+impl<'a> PartialCommand<'a> {
     fn of(before: &'a str) -> Self {
-        let before = without_program(before);
+        let before = strip_binary_name(before);
         let (words, begun) = before.rsplit_once(' ').unwrap_or(("", before));
         let mut command = Cli::command();
         command.build();
@@ -176,21 +178,21 @@ impl<'a> Named<'a> {
 
 /// Returns the name and description of the value being typed, if any.
 pub(crate) fn expected(before: &str) -> Option<(String, String)> {
-    let named = Named::of(before);
-    Some((named.value()?, described(named.argument()?.get_help())))
+    let named = PartialCommand::of(before);
+    Some((named.value()?, translate_help(named.argument()?.get_help())))
 }
 
 /// Returns the name of the value being typed and the partial word, or `None` if no named value is
 /// expected.
 pub(crate) fn awaited(before: &str) -> Option<(String, &str)> {
-    let named = Named::of(before);
+    let named = PartialCommand::of(before);
     Some((named.value()?, named.begun))
 }
 
 /// Returns whether `line` ends with an option that is missing its value.
 pub(super) fn lacks_value(line: &str) -> bool {
     let line = format!("{} ", line.trim_end());
-    let named = Named::of(&line);
+    let named = PartialCommand::of(&line);
     named.argument().is_some_and(|argument| !argument.is_positional())
 }
 
@@ -200,30 +202,31 @@ pub(crate) fn suggestions(
     before: &str,
     objects: impl FnOnce(&str) -> Vec<(String, String)>,
 ) -> Vec<(String, String)> {
-    if let Some((EXPLAIN, begun)) = without_program(before).split_once(' ') {
+    if let Some((EXPLAIN, begun)) = strip_binary_name(before).split_once(' ') {
         let codes = explained().filter(|code| !begun.is_empty() && code.starts_with(begun));
         return codes.take(SUGGESTIONS_MAX).map(|code| (code.into(), String::new())).collect();
     }
-    if own_command(before).is_some() {
+    if console_command(before).is_some() {
         return Vec::new();
     }
-    let named = Named::of(before);
-    let Named { command, path, given, begun } = &named;
+    let named = PartialCommand::of(before);
+    let PartialCommand { command, path, given, begun } = &named;
     let mut found: Vec<(String, String)> = Vec::new();
     if path.is_empty() && given.is_empty() {
-        found.extend(OWN.map(|(name, about)| (name.into(), fixed(about).into())));
+        found.extend(CONSOLE_COMMANDS.map(|(name, about)| (name.into(), fixed(about).into())));
         let views = View::MAIN.iter().map(|view| (view.name().into(), tr!("a view").into()));
         found.extend(views);
     }
     for next in command.get_subcommands().filter(|next| !next.is_hide_set()) {
-        if next.get_name() != "help" && is_used_here(&format!("{path}{}", next.get_name())) {
-            found.push((next.get_name().into(), described(next.get_about())));
+        if next.get_name() != "help" && is_offered_in_console(&format!("{path}{}", next.get_name()))
+        {
+            found.push((next.get_name().into(), translate_help(next.get_about())));
         }
     }
     if begun.starts_with('-') {
         for option in command.get_arguments() {
             if let Some(long) = option.get_long().filter(|_| !option.is_global_set()) {
-                found.push((format!("--{long}"), described(option.get_help())));
+                found.push((format!("--{long}"), translate_help(option.get_help())));
             }
         }
     } else if let Some(value) = named.value() {

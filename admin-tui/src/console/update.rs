@@ -16,12 +16,12 @@ use proto::stored::v1 as stored;
 
 use super::board::Board;
 use super::completion;
-use super::demonstration::{self, Mishap, Story};
+use super::demonstration::{self, DemoFault, Story};
 use super::failover::{Course, Loss};
 use super::finding::Finding;
 use super::islands;
 use super::key::KeyPress;
-use super::keys::{carry_out_plan, catch_up, paste, press};
+use super::keys::{catch_up, execute_plan, paste, press};
 use super::list::Place;
 use super::marks;
 use super::model::{Elevated, Model, Notice, Question};
@@ -34,13 +34,13 @@ use crate::cli::{Act, Found, Islands, Watched, typed};
 use crate::failure::Failure;
 
 /// Idle time after which the session drops write access.
-const IDLE: Duration = Duration::from_secs(300);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(300);
 /// How long a notice stays on the unattended wall display.
-const NOTICE_ON_WALL: Duration = Duration::from_secs(60);
+const WALL_NOTICE_DURATION: Duration = Duration::from_secs(60);
 /// Interval between lookups of an unknown outcome.
-const LOOK_UP_AGAIN: Duration = Duration::from_secs(5);
+const LOOKUP_INTERVAL: Duration = Duration::from_secs(5);
 /// The cluster rejects requests that arrive later than this.
-const REFUSED_AFTER: Duration = Duration::from_millis(REQUEST_WINDOW.0);
+const REQUEST_EXPIRY: Duration = Duration::from_millis(REQUEST_WINDOW.0);
 
 /// An input to the session.
 pub(crate) enum Message {
@@ -130,7 +130,7 @@ pub(crate) enum Message {
         served_ms: Option<u64>,
     },
     /// The result of looking up a command with an unknown outcome.
-    LookedUp {
+    LookupResult {
         task: u64,
         trace: Trace,
     },
@@ -161,7 +161,7 @@ pub(crate) enum Trace {
 #[derive(Debug)]
 pub(crate) enum Effect {
     /// Changes the rows requested from the node.
-    LookAt(api::FollowRequest),
+    Subscribe(api::FollowRequest),
     /// Runs a command. An `elevation` of 0 means none.
     Run {
         task: u64,
@@ -191,18 +191,18 @@ pub(crate) enum Effect {
         line: Vec<String>,
     },
     /// Reads the timeline of a drill or failover.
-    ReadCourse {
+    ReadFailoverTimeline {
         number: u64,
         loss: Loss,
         now_ms: u64,
     },
     /// Reads the audit log from log time `from_ms`, or the last day if `None`.
-    ReadTrail {
+    ReadAuditLog {
         number: u64,
         from_ms: Option<u64>,
     },
     /// Reads the events in a range of log time.
-    ReadHappened {
+    ReadEventRange {
         number: u64,
         from_ms: u64,
         to_ms: u64,
@@ -210,21 +210,21 @@ pub(crate) enum Effect {
     /// Reads completion candidates for a partial agent id.
     ReadAgents(String),
     /// Reads why the queue's first contact is waiting.
-    ReadReason(String),
+    ReadWaitReason(String),
     /// Reads queue service levels in 15-minute intervals, up to `to_ms` or the present.
-    ReadHours {
+    ReadServiceLevels {
         from_ms: u64,
         to_ms: Option<u64>,
     },
     /// Reads historical state, or only the events before log index `before`.
-    ReadPast {
+    ReadHistory {
         number: u64,
         window: Window,
         before: Option<u64>,
     },
     /// Reads when the backlog present at `moment_ms` was cleared. It is known to be clear by
     /// `until_ms`.
-    ReadServed {
+    ReadBacklogCleared {
         moment_ms: u64,
         until_ms: u64,
     },
@@ -236,7 +236,7 @@ pub(crate) enum Effect {
     Elevate(Millis, Label),
     StepDown(u64),
     /// Injects a site failure in the demo.
-    Lose(Mishap),
+    Lose(DemoFault),
     /// Copies text to the terminal's clipboard.
     Copy(String),
     /// Enables or disables mouse capture.
@@ -271,21 +271,21 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
         Message::Told { answer, at } => match Board::of(*answer, at) {
             Ok(board) => {
                 let before = model.latest().map(Board::states);
-                model.take_board(board);
+                model.store_snapshot(board);
                 let is_news = before.is_some() && before != model.latest().map(Board::states);
                 if is_news && *model.view() == View::Wallboard {
                     // Refresh the event list on the next tick.
                     model.page.asked_at = None;
                 }
             }
-            Err(failure) => model.hear_nothing(failure.why, false),
+            Err(failure) => model.on_feed_lost(failure.why, false),
         },
-        Message::Silent { why, bars } => model.hear_nothing(why, bars),
+        Message::Silent { why, bars } => model.on_feed_lost(why, bars),
         Message::Asked(question) if model.answered == Some(question.task) => {
             model.questions.push_front(question);
         }
         Message::Asked(question) => model.questions.push_back(question),
-        Message::Said { task, words } => model.say_of(task, words),
+        Message::Said { task, words } => model.add_task_message(task, words),
         Message::Ended { task, text, failure } => model.end(task, text, failure),
         Message::Read { number, text } => {
             if model.page.takes(number) {
@@ -318,7 +318,7 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
                     Ok(course) => {
                         // The request was for the latest drill, whose id is now known.
                         if let Some(drill) = &course.drill {
-                            model.name_view(View::Failover(Loss::Drill(drill.id)));
+                            model.replace_view(View::Failover(Loss::Drill(drill.id)));
                         }
                         model.page.course = Some(*course);
                     }
@@ -329,15 +329,15 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
         Message::Drills { number, drills } => {
             model.page.takes(number);
             if let Ok(drills) = drills {
-                model.take_drills(drills);
+                model.store_drills(drills);
             }
         }
-        Message::Islands(islands) => model.take_islands(islands),
+        Message::Islands(islands) => model.store_islands(islands),
         Message::Trail { number, acts } => {
             let is_awaited = model.page.takes(number);
             match acts {
                 Ok(acts) => {
-                    model.take_trail(acts);
+                    model.merge_audit_entries(acts);
                     model.page.read_at = if is_awaited { Some(now) } else { model.page.read_at };
                 }
                 // A command's notice takes precedence.
@@ -359,7 +359,7 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
                 // The operator may have selected another moment since.
                 Some(_) if to_ms.is_some_and(|to_ms| !hours.reaches(to_ms)) => {}
                 Some(rows) => hours.take(rows),
-                None => hours.miss(now),
+                None => hours.schedule_retry(now),
             }
         }
         Message::Reason(reason) => model.reasons.take(reason),
@@ -373,13 +373,13 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
             if *model.view() == View::Timeline {
                 // The list was replaced. If the selected row is gone, the cursor keeps its
                 // position.
-                model.set_place(Place { is_new: true, ..model.place() });
+                model.set_list_state(Place { is_new: true, ..model.place() });
             }
-            read_past(model, &mut effects);
-            read_hours(model, &mut effects);
+            read_history(model, &mut effects);
+            read_service_levels(model, &mut effects);
         }
         Message::Served { moment_ms, served_ms } => model.waits.take(moment_ms, served_ms),
-        Message::LookedUp { task, trace } => looked_up(model, task, trace),
+        Message::LookupResult { task, trace } => on_lookup_result(model, task, trace),
         Message::Elevated(Ok(elevation)) => {
             let stored::Elevation { number, until_ms, .. } = elevation;
             // Running commands keep using the old elevation, which is left to expire.
@@ -388,7 +388,7 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
                 effects.push(Effect::StepDown(before.number));
             }
             model.say(tr!("you may change something now; the header says for how long"));
-            carry_out_plan(model, &mut effects);
+            execute_plan(model, &mut effects);
         }
         Message::Elevated(Err(failure)) => {
             model.refuse(format!("{}: {}", failure.what, failure.why));
@@ -415,7 +415,7 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
     marks::catch_up(model);
     model.looked_at = model.subscription();
     if model.looked_at != asked {
-        effects.push(Effect::LookAt(model.looked_at.clone()));
+        effects.push(Effect::Subscribe(model.looked_at.clone()));
     }
     effects
 }
@@ -448,91 +448,91 @@ fn follow(model: &mut Model) {
     let mut place = model.place();
     let height = usize::from(view::list_area(model).height).saturating_sub(1);
     match view::listing(model, model.view(), &place) {
-        Some(listing) if listing.is_at_hand() => place.follow(&listing, height),
+        Some(listing) if listing.is_loaded() => place.follow(&listing, height),
         _ => return,
     }
-    model.set_place(place);
+    model.set_list_state(place);
 }
 
 fn tick(model: &mut Model, effects: &mut Vec<Effect>) {
     if let Some(elevated) = model.elevated {
         // Never interrupt a command that the operator confirmed.
-        let is_idle = model.now.saturating_sub(model.touched) >= IDLE && !model.works();
+        let is_idle = model.now.saturating_sub(model.touched) >= IDLE_TIMEOUT && !model.works();
         if is_idle {
             model.elevated = None;
             effects.push(Effect::StepDown(elevated.number));
             model.say(tr!("read-only again: nobody touched a key for 5 minutes"));
-        } else if model.board().is_some() && model.elevated_for().is_none() {
+        } else if model.board().is_some() && model.elevation_left_ms().is_none() {
             model.elevated = None;
             model.say(tr!("read-only again: the time is over"));
         }
     }
     let now = model.now;
-    let is_outdated = |notice: &mut Notice| now.saturating_sub(notice.at) >= NOTICE_ON_WALL;
+    let is_outdated = |notice: &mut Notice| now.saturating_sub(notice.at) >= WALL_NOTICE_DURATION;
     if *model.view() == View::Wall {
         model.notice.take_if(is_outdated);
     }
     demonstration::offer(model);
     read_view(model, effects);
-    look_up(model, effects);
+    look_up_outcomes(model, effects);
 }
 
 /// Requests data that snapshots do not include, if it is due and no request is in flight.
 pub(super) fn read_view(model: &mut Model, effects: &mut Vec<Effect>) {
-    read_hours(model, effects);
-    read_reason(model, effects);
-    read_past(model, effects);
-    read_served(model, effects);
+    read_service_levels(model, effects);
+    read_wait_reason(model, effects);
+    read_history(model, effects);
+    read_backlog_cleared(model, effects);
     if !model.frozen {
         islands::ask(model, effects);
     }
-    let again = model.read_again();
+    let again = model.refresh_interval();
     let is_due = model.page.asked_at.is_none_or(|at| model.now.saturating_sub(at) >= again);
     if !is_due || model.page.awaited.is_some() || model.frozen {
         return;
     }
     match model.view().clone() {
         View::Page(lines) => {
-            let (number, watched) = (model.ask_for_page(), model.watching.seen());
+            let (number, watched) = (model.request_page(), model.watching.seen());
             effects.push(Effect::Read { number, lines, watched });
         }
         View::Found(line) if model.finding.as_ref().is_none_or(|it| it.line != line) => {
-            let number = model.ask_for_page();
+            let number = model.request_page();
             effects.push(Effect::Find { number, line });
         }
         View::Failover(loss) => {
             let is_settled = model.page.course.as_ref().is_some_and(Course::is_settled);
             if !is_settled && running_drill(model).is_none() {
-                let (number, now_ms) = (model.ask_for_page(), model.now_ms());
-                effects.push(Effect::ReadCourse { number, loss, now_ms });
+                let (number, now_ms) = (model.request_page(), model.now_ms());
+                effects.push(Effect::ReadFailoverTimeline { number, loss, now_ms });
             }
         }
         View::Wallboard if model.board().is_none() || !view::has_events(model.size) => {}
         View::Wallboard => {
             // The range includes the current instant.
-            let (number, to_ms) = (model.ask_for_page(), model.now_ms() + 1);
-            let from_ms = model.recent_events.next_from(to_ms);
-            effects.push(Effect::ReadHappened { number, from_ms, to_ms });
+            let (number, to_ms) = (model.request_page(), model.now_ms() + 1);
+            let from_ms = model.recent_events.next_start_ms(to_ms);
+            effects.push(Effect::ReadEventRange { number, from_ms, to_ms });
         }
         View::Operations => {
             // The audit log groups agent moves begun by one action into one operation.
-            read_trail(model, effects);
-            effects.push(Effect::ReadDrills(model.ask_for_page()));
+            read_audit_log(model, effects);
+            effects.push(Effect::ReadDrills(model.request_page()));
         }
-        View::Audit => read_trail(model, effects),
+        View::Audit => read_audit_log(model, effects),
         _ => {}
     }
 }
 
 /// Requests audit entries newer than those already loaded.
-fn read_trail(model: &mut Model, effects: &mut Vec<Effect>) {
-    let number = model.ask_for_page();
+fn read_audit_log(model: &mut Model, effects: &mut Vec<Effect>) {
+    let number = model.request_page();
     let last = model.trail.as_ref().and_then(|acts| acts.first());
-    effects.push(Effect::ReadTrail { number, from_ms: last.map(|act| act.at_ms) });
+    effects.push(Effect::ReadAuditLog { number, from_ms: last.map(|act| act.at_ms) });
 }
 
 /// Requests the service levels leading up to the displayed snapshot, if the view shows them.
-fn read_hours(model: &mut Model, effects: &mut Vec<Effect>) {
+fn read_service_levels(model: &mut Model, effects: &mut Vec<Effect>) {
     if model.frozen {
         return;
     }
@@ -546,11 +546,11 @@ fn read_hours(model: &mut Model, effects: &mut Vec<Effect>) {
         _ => return,
     };
     let from_ms = until_ms.and_then(|until_ms| hours.ask(now, until_ms));
-    effects.extend(from_ms.map(|from_ms| Effect::ReadHours { from_ms, to_ms }));
+    effects.extend(from_ms.map(|from_ms| Effect::ReadServiceLevels { from_ms, to_ms }));
 }
 
 /// Requests the reason why contacts are waiting in the worst queue, if the view shows it.
-fn read_reason(model: &mut Model, effects: &mut Vec<Effect>) {
+fn read_wait_reason(model: &mut Model, effects: &mut Vec<Effect>) {
     if *model.view() != View::Wallboard || model.frozen || !view::has_lists(model) {
         return;
     }
@@ -558,47 +558,47 @@ fn read_reason(model: &mut Model, effects: &mut Vec<Effect>) {
     if let Some(queue) = queue.filter(|queue| view::has_waiting(queue)).map(|row| row.id.clone())
         && model.reasons.begin(model.now)
     {
-        effects.push(Effect::ReadReason(queue));
+        effects.push(Effect::ReadWaitReason(queue));
     }
 }
 
 /// Requests when the backlog of the displayed site loss was cleared, if that preceded the first
 /// snapshot.
-fn read_served(model: &mut Model, effects: &mut Vec<Effect>) {
+fn read_backlog_cleared(model: &mut Model, effects: &mut Vec<Effect>) {
     let View::Failover(Loss::Drill(_) | Loss::City(_)) = model.view() else { return };
     let course = model.page.course.as_ref().filter(|course| course.lost_ms.is_some());
     let Some(moment_ms) = course.map(|course| course.began_ms) else { return };
     let until_ms = model.waits.ask(moment_ms, model.now);
-    effects.extend(until_ms.map(|until_ms| Effect::ReadServed { moment_ms, until_ms }));
+    effects.extend(until_ms.map(|until_ms| Effect::ReadBacklogCleared { moment_ms, until_ms }));
 }
 
 /// Requests the history for the selected moment, unless already loaded.
-pub(super) fn read_past(model: &mut Model, effects: &mut Vec<Effect>) {
+pub(super) fn read_history(model: &mut Model, effects: &mut Vec<Effect>) {
     if *model.view() == View::Timeline {
         model.timeline.fit(view::cells(model.size));
         let asked = model.timeline.ask(model.now);
-        let read = |(number, window, before)| Effect::ReadPast { number, window, before };
+        let read = |(number, window, before)| Effect::ReadHistory { number, window, before };
         effects.extend(asked.map(read));
     }
 }
 
 /// Looks up commands with unknown outcomes, one at a time.
-fn look_up(model: &mut Model, effects: &mut Vec<Effect>) {
+fn look_up_outcomes(model: &mut Model, effects: &mut Vec<Effect>) {
     let now = model.now;
     let due = model.outcomes.iter_mut().find_map(|outcome| {
         let due = outcome.look_up_at.filter(|at| *at <= now)?;
-        outcome.look_up_at = Some(due.max(now) + LOOK_UP_AGAIN);
+        outcome.look_up_at = Some(due.max(now) + LOOKUP_INTERVAL);
         Some(Effect::LookUp { task: outcome.number, request: outcome.request? })
     });
     effects.extend(due);
 }
 
-fn looked_up(model: &mut Model, task: u64, trace: Trace) {
+fn on_lookup_result(model: &mut Model, task: u64, trace: Trace) {
     let now = model.now;
     let Some(outcome) = model.outcomes.iter_mut().find(|outcome| outcome.number == task) else {
         return;
     };
-    let is_too_late = now.saturating_sub(outcome.ended_at) >= REFUSED_AFTER;
+    let is_too_late = now.saturating_sub(outcome.ended_at) >= REQUEST_EXPIRY;
     let became = match trace {
         Trace::Done => tr!("it was carried out").to_owned(),
         Trace::Refused(why) => tr!("it was refused: {why}", why),

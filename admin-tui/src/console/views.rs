@@ -6,7 +6,7 @@ use super::failover::{LAST_DRILL, Loss};
 use crate::cli::typed;
 
 /// A wallboard row: its view and its id there. An empty id stands for the overflow line.
-pub(crate) type Spot = (View, String);
+pub(crate) type WallboardRow = (View, String);
 
 /// The option that makes a command only print its plan.
 const DRY_RUN: &str = "--dry-run";
@@ -96,7 +96,7 @@ impl View {
     }
 
     /// Creates a view of a command's dry-run plan.
-    pub(crate) fn of_plan(mut line: Vec<String>) -> Self {
+    pub(crate) fn for_plan(mut line: Vec<String>) -> Self {
         // Options must precede `--`.
         let at = line.iter().position(|word| word == "--").unwrap_or(line.len());
         line.insert(at, DRY_RUN.to_owned());
@@ -121,7 +121,7 @@ impl View {
     }
 
     /// Creates an object's detail page.
-    pub(crate) fn of_object(noun: &str, id: &str) -> Self {
+    pub(crate) fn for_object(noun: &str, id: &str) -> Self {
         Self::Page(vec![[noun, "show", id].map(str::to_owned).to_vec()])
     }
 
@@ -129,8 +129,8 @@ impl View {
     pub(crate) fn of_alarm(id: &str) -> Option<Self> {
         let (kind, object) = id.split_once(':')?;
         match kind.split('-').next()? {
-            "site" | "drain" | "no" | "island" => Some(Self::of_object("site", object)),
-            "node" | "clock" | "disk" | "certificate" => Some(Self::of_object("node", object)),
+            "site" | "drain" | "no" | "island" => Some(Self::for_object("site", object)),
+            "node" | "clock" | "disk" | "certificate" => Some(Self::for_object("node", object)),
             "queue" => Some(Self::Contacts(object.into())),
             // Webhooks have no detail page.
             "webhook" => Some(Self::Page(vec![["webhook", "list"].map(str::to_owned).to_vec()])),

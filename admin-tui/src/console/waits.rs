@@ -9,18 +9,18 @@ use std::time::Duration;
 use client::{Client, ClientError};
 
 use super::board::Board;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::Failure;
 
 /// Minimum interval between samples. Slightly under a second, because some snapshots arrive once a
 /// second by a different clock.
-const NOTE_EVERY_MS: u64 = 900;
+const SAMPLE_INTERVAL_MS: u64 = 900;
 /// Maximum number of samples: one per second of the longest drill.
-const NOTES_MAX: usize = 3_600;
+const SAMPLES_MAX: usize = 3_600;
 /// Interval between the snapshots that nodes retain.
-const KEPT_EVERY_MS: u64 = 10_000;
+const SNAPSHOT_INTERVAL_MS: u64 = 10_000;
 /// Retry delay after the nodes had no answer.
-const ASK_AGAIN: Duration = Duration::from_secs(30);
+const RETRY_DELAY: Duration = Duration::from_secs(30);
 
 /// The state of the backlog present at a given moment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -35,12 +35,12 @@ pub(crate) enum Served {
 
 /// A sample of a snapshot: its log time and the start of its longest wait.
 #[derive(Clone, Copy, Debug)]
-struct Note {
+struct WaitSample {
     at_ms: u64,
     since_ms: u64,
 }
 
-impl Note {
+impl WaitSample {
     fn of(board: &Board) -> Self {
         let at_ms = board.freshness.now_ms;
         // The wait of stranded contacts is unknown, so treat them as the oldest.
@@ -63,7 +63,7 @@ impl Note {
 #[derive(Default)]
 pub(crate) struct Waits {
     /// Samples, oldest first.
-    notes: VecDeque<Note>,
+    notes: VecDeque<WaitSample>,
     /// A moment before the samples, and when its backlog was cleared.
     told: Option<(u64, u64)>,
     /// Earliest time for the next query to the nodes.
@@ -73,12 +73,12 @@ pub(crate) struct Waits {
 impl Waits {
     /// Samples a snapshot, at most about once a second.
     pub(crate) fn note(&mut self, board: &Board) {
-        let note = Note::of(board);
-        if self.notes.back().is_some_and(|last| note.at_ms < last.at_ms + NOTE_EVERY_MS) {
+        let note = WaitSample::of(board);
+        if self.notes.back().is_some_and(|last| note.at_ms < last.at_ms + SAMPLE_INTERVAL_MS) {
             return;
         }
         self.notes.push_back(note);
-        if self.notes.len() > NOTES_MAX {
+        if self.notes.len() > SAMPLES_MAX {
             self.notes.pop_front();
         }
     }
@@ -101,7 +101,7 @@ impl Waits {
     pub(crate) fn ask(&mut self, moment_ms: u64, now: Duration) -> Option<u64> {
         let is_due = now >= self.due && self.served(moment_ms) == Served::Before(None);
         let first_ms = self.notes.front().filter(|_| is_due)?.at_ms;
-        self.due = now + ASK_AGAIN;
+        self.due = now + RETRY_DELAY;
         Some(first_ms)
     }
 
@@ -113,7 +113,7 @@ impl Waits {
 
 /// A search for the first snapshot in which the backlog is cleared. The step starts small and
 /// doubles, since most backlogs clear quickly.
-struct Search {
+struct BacklogSearch {
     moment_ms: u64,
     /// Latest time at which the backlog is known to remain.
     waits_ms: u64,
@@ -122,19 +122,19 @@ struct Search {
     step_ms: u64,
 }
 
-impl Search {
+impl BacklogSearch {
     fn new(moment_ms: u64, served_ms: u64) -> Self {
-        Self { moment_ms, waits_ms: moment_ms, served_ms, step_ms: KEPT_EVERY_MS }
+        Self { moment_ms, waits_ms: moment_ms, served_ms, step_ms: SNAPSHOT_INTERVAL_MS }
     }
 
     /// Returns the next time to probe, or `None` if the search is complete.
     fn next_ms(&self) -> Option<u64> {
         let span_ms = self.served_ms.saturating_sub(self.waits_ms);
-        (span_ms > KEPT_EVERY_MS).then(|| self.waits_ms + self.step_ms.min(span_ms / 2))
+        (span_ms > SNAPSHOT_INTERVAL_MS).then(|| self.waits_ms + self.step_ms.min(span_ms / 2))
     }
 
     /// Narrows the search using the latest snapshot at or before `at_ms`.
-    fn take(&mut self, at_ms: u64, note: Note) {
+    fn take(&mut self, at_ms: u64, note: WaitSample) {
         self.step_ms *= 2;
         match note.has_waiting(self.moment_ms) {
             true => self.waits_ms = at_ms,
@@ -146,19 +146,22 @@ impl Search {
 /// Queries the nodes for when the backlog present at `moment_ms` was cleared, given that it was by
 /// `until_ms`. Returns `None` if no node knows.
 pub(super) fn read(
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     moment_ms: u64,
     until_ms: u64,
 ) -> Result<Option<u64>, Failure> {
-    conversation.ask(|client| find(client, Search::new(moment_ms, until_ms)))
+    conversation.ask(|client| find_backlog_cleared(client, BacklogSearch::new(moment_ms, until_ms)))
 }
 
-async fn find(client: Client, mut search: Search) -> Result<Option<u64>, ClientError> {
+async fn find_backlog_cleared(
+    client: Client,
+    mut search: BacklogSearch,
+) -> Result<Option<u64>, ClientError> {
     while let Some(at_ms) = search.next_ms() {
         let screen = client.screen(at_ms).await?;
-        let board = screen.and_then(|screen| Board::of_the_past(screen, Duration::ZERO).ok());
+        let board = screen.and_then(|screen| Board::historical(screen, Duration::ZERO).ok());
         let Some(board) = board else { return Ok(None) };
-        search.take(at_ms, Note::of(&board));
+        search.take(at_ms, WaitSample::of(&board));
     }
     Ok(Some(search.served_ms))
 }
@@ -168,7 +171,8 @@ mod tests {
     use super::*;
 
     fn waits(notes: &[(u64, u64)]) -> Waits {
-        let note = |(at_ms, since_ms): &(u64, u64)| Note { at_ms: *at_ms, since_ms: *since_ms };
+        let note =
+            |(at_ms, since_ms): &(u64, u64)| WaitSample { at_ms: *at_ms, since_ms: *since_ms };
         Waits { notes: notes.iter().map(note).collect(), ..Waits::default() }
     }
 
@@ -189,9 +193,12 @@ mod tests {
         assert_eq!(all.ask(12, Duration::ZERO), Some(40));
         assert_eq!(all.ask(12, Duration::ZERO), None, "one question at a time");
         all.take(12, None);
-        assert_eq!(all.ask(12, ASK_AGAIN), Some(40));
+        assert_eq!(all.ask(12, RETRY_DELAY), Some(40));
         all.take(12, Some(30));
-        assert_eq!((all.served(12), all.ask(12, 2 * ASK_AGAIN)), (Served::Before(Some(30)), None));
+        assert_eq!(
+            (all.served(12), all.ask(12, 2 * RETRY_DELAY)),
+            (Served::Before(Some(30)), None)
+        );
         assert_eq!(all.served(13), Served::Before(None), "another loss");
         assert_eq!(waits(&[(40, 9)]).ask(12, Duration::ZERO), None, "somebody still waits");
     }
@@ -201,18 +208,21 @@ mod tests {
         const MINUTE_MS: u64 = 60_000;
         // One snapshot every ten seconds. The backlog at 1,000,000 clears at `end_ms`.
         let search = |end_ms: u64, until_ms: u64| {
-            let (mut search, mut asked) = (Search::new(1_000_000, until_ms), 0);
+            let (mut search, mut asked) = (BacklogSearch::new(1_000_000, until_ms), 0);
             while let Some(at_ms) = search.next_ms() {
-                let at_ms_kept = at_ms / KEPT_EVERY_MS * KEPT_EVERY_MS;
+                let at_ms_kept = at_ms / SNAPSHOT_INTERVAL_MS * SNAPSHOT_INTERVAL_MS;
                 let since_ms = if at_ms_kept < end_ms { 999_000 } else { at_ms_kept };
-                search.take(at_ms, Note { at_ms: at_ms_kept, since_ms });
+                search.take(at_ms, WaitSample { at_ms: at_ms_kept, since_ms });
                 asked += 1;
             }
             (search.served_ms, asked)
         };
         for end_ms in [1_000_001, 1_023_000, 1_400_000, 2_000_000] {
             let (served_ms, asked) = search(end_ms, 1_000_000 + 1_440 * MINUTE_MS);
-            assert!((end_ms..=end_ms + 2 * KEPT_EVERY_MS).contains(&served_ms), "{served_ms}");
+            assert!(
+                (end_ms..=end_ms + 2 * SNAPSHOT_INTERVAL_MS).contains(&served_ms),
+                "{served_ms}"
+            );
             assert!(asked <= 20, "{asked}");
         }
         assert_eq!(search(1_000_001, 1_008_000), (1_008_000, 0), "the first board is as good");

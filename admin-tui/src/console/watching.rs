@@ -7,13 +7,13 @@ use crate::cli::Watched;
 
 /// Observations of the most recent drill seen in a snapshot.
 #[derive(Default)]
-pub(crate) struct Watching {
+pub(crate) struct DrillObservations {
     seen: Option<Watched>,
     /// Arrival time of the latest snapshot, if any.
     heard_at: Option<Duration>,
 }
 
-impl Watching {
+impl DrillObservations {
     /// Records a dashboard snapshot.
     pub(crate) fn note(&mut self, board: &Board) {
         // The console may have been connected to the drilled site, so that gap in updates counts

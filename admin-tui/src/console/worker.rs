@@ -24,11 +24,11 @@ use crate::options::{Options, Output};
 use crate::terminal::Terminal;
 
 /// Sends a prompt's answer to a command. `None` means no answer.
-type Ear = answers::Sender<Option<String>>;
+type AnswerSender = answers::Sender<Option<String>>;
 
 /// The commands waiting for an answer from the operator.
 #[derive(Clone, Default)]
-pub(super) struct Waiting(Arc<Mutex<Vec<(u64, Ear)>>>);
+pub(super) struct Waiting(Arc<Mutex<Vec<(u64, AnswerSender)>>>);
 
 impl Waiting {
     /// Answers a command's prompt. `None` means no answer.
@@ -53,7 +53,7 @@ impl Waiting {
 }
 
 /// The `Terminal` through which a command interacts with the console's operator.
-struct Dialogs {
+struct DialogTerminal {
     task: u64,
     /// The reason the operator gave for write access.
     reason: Option<Label>,
@@ -61,17 +61,22 @@ struct Dialogs {
     waiting: Waiting,
 }
 
-impl Dialogs {
+impl DialogTerminal {
     /// Sends a message to the session, blocking while it is busy.
     ///
     /// Commands also call this from within their own runtimes, where tokio's blocking send would
     /// panic.
     fn tell(&self, message: Message) -> io::Result<()> {
         // Without `unconstrained`, a task that has exhausted its tokio budget would block forever.
-        block_on(unconstrained(self.told.send(message))).map_err(|_| gone())
+        block_on(unconstrained(self.told.send(message))).map_err(|_| console_closed_error())
     }
 
-    fn put(&self, text: &str, question: &str, answer: Answer) -> io::Result<Option<String>> {
+    fn show_prompt(
+        &self,
+        text: &str,
+        question: &str,
+        answer: Answer,
+    ) -> io::Result<Option<String>> {
         let receiver = self.waiting.wait(self.task);
         let question = Question {
             task: self.task,
@@ -83,15 +88,15 @@ impl Dialogs {
             wants_latin: false,
         };
         self.tell(Message::Asked(question))?;
-        receiver.recv().map_err(|_| gone())
+        receiver.recv().map_err(|_| console_closed_error())
     }
 }
 
-fn gone() -> io::Error {
+fn console_closed_error() -> io::Error {
     io::Error::other(tr!("the console is closed"))
 }
 
-impl Terminal for Dialogs {
+impl Terminal for DialogTerminal {
     fn is_attended(&self) -> bool {
         true
     }
@@ -105,19 +110,19 @@ impl Terminal for Dialogs {
     }
 
     fn ask(&mut self, text: &str, question: &str) -> io::Result<String> {
-        let answer = self.put(text, question, Answer::Text(TextInput::default()))?;
+        let answer = self.show_prompt(text, question, Answer::Text(TextInput::default()))?;
         // An empty answer is valid; no answer means the operator cancelled.
         let answer = answer.ok_or(io::ErrorKind::Interrupted)?;
         Ok(answer.trim().to_owned())
     }
 
     fn ask_secret(&mut self, question: &str) -> io::Result<String> {
-        let answer = self.put("", question, Answer::Secret(TextInput::default()))?;
+        let answer = self.show_prompt("", question, Answer::Secret(TextInput::default()))?;
         Ok(answer.unwrap_or_default())
     }
 
     fn confirm(&mut self, text: &str, question: &str) -> io::Result<bool> {
-        Ok(self.put(text, question, Answer::YesOrNo)?.is_some())
+        Ok(self.show_prompt(text, question, Answer::YesOrNo)?.is_some())
     }
 
     fn say(&mut self, line: &str) {
@@ -142,11 +147,11 @@ pub(super) fn begin(
     let (options, told, waiting) = (options.clone(), told.clone(), waiting.clone());
     let (to_tell, to_wait) = (told.clone(), waiting.clone());
     let begun = thread::Builder::new().name(format!("command-{task}")).spawn(move || {
-        let mut dialogs = Dialogs { task, reason, told, waiting };
+        let mut dialogs = DialogTerminal { task, reason, told, waiting };
         let done = panic::catch_unwind(AssertUnwindSafe(|| {
             carry_out(&options, Some(elevation), &line, &mut dialogs)
         }));
-        let (text, failure) = done.unwrap_or_else(|_| (String::new(), Some(broken())));
+        let (text, failure) = done.unwrap_or_else(|_| (String::new(), Some(panic_failure())));
         // Fails only if the console has closed.
         _ = dialogs.tell(Message::Ended { task, text, failure });
     });
@@ -166,7 +171,7 @@ pub(super) fn begin(
 
 /// Returns the failure for a command that panicked. Any operations it started continue in the
 /// cluster.
-fn broken() -> Failure {
+fn panic_failure() -> Failure {
     Failure::new(
         ErrorCode::OutcomeUnknown,
         tr!("the command broke off, and nobody knows whether it was carried out"),

@@ -12,11 +12,11 @@ use super::config::{Config, ConfigError, Section, Setting};
 use crate::names;
 
 /// Files that define phones, each with the section `type` and the name of its caller ID setting.
-const PHONES: [(&str, &str, &str); 2] =
+const PHONE_FILES: [(&str, &str, &str); 2] =
     [("pjsip.conf", "endpoint", "callerid"), ("pjsip_wizard.conf", "wizard", "endpoint/callerid")];
 
 /// Files and tables that `extconfig.conf` can map to a database.
-const IN_DATABASES: [&str; 7] = [
+const REALTIME_SOURCES: [&str; 7] = [
     "queues.conf",
     "queues",
     "queue_members",
@@ -94,7 +94,7 @@ impl Asterisk {
         let mut asterisk = Self::default();
         let Some(config) = Config::read(folder, "queues.conf")? else { return Ok(None) };
         asterisk.read_queues(config);
-        for (file, kind, caller_id) in PHONES {
+        for (file, kind, caller_id) in PHONE_FILES {
             if let Some(config) = Config::read(folder, file)? {
                 asterisk.read_phones(config, kind, caller_id);
             } else if file == "pjsip.conf" {
@@ -106,7 +106,8 @@ impl Asterisk {
         }
         if let Some(config) = Config::read(folder, "extconfig.conf")? {
             let settings = config.sections().flat_map(Section::settings);
-            let kept = settings.filter(|setting| IN_DATABASES.iter().any(|name| setting.is(name)));
+            let kept =
+                settings.filter(|setting| REALTIME_SOURCES.iter().any(|name| setting.is(name)));
             let note = |setting: &Setting| {
                 format!("{} is kept in a database, which was not read", setting.name)
             };
@@ -149,7 +150,7 @@ impl Asterisk {
         for section in config.sections() {
             if section.name.eq_ignore_ascii_case("agents") {
                 for text in section.all("agent") {
-                    let mut words = arguments(text).into_iter();
+                    let mut words = split_arguments(text).into_iter();
                     let (number, name) = (words.next().filter(given), words.nth(1).filter(given));
                     if let Some(number) = number {
                         self.agents.entry(number).or_default().name = name;
@@ -159,7 +160,7 @@ impl Asterisk {
                 let agent = self.agents.entry(section.name.clone()).or_default();
                 let mut settings: Settings = last_values(section).collect();
                 agent.name = settings.remove("fullname").filter(given);
-                settings.retain(|_, value| !is_no(value));
+                settings.retain(|_, value| !is_false(value));
                 agent
                     .notes
                     .extend(settings.iter().map(|(name, value)| format!("{name} = {value}")));
@@ -207,7 +208,7 @@ impl Asterisk {
     }
 
     /// Returns the phones that belong to no agent.
-    pub(super) fn phones_of_nobody(&self) -> impl Iterator<Item = (&String, &Phone)> {
+    pub(super) fn unassigned_phones(&self) -> impl Iterator<Item = (&String, &Phone)> {
         self.phones.iter().filter(|(name, _)| !self.agents.contains_key(*name))
     }
 }
@@ -254,7 +255,7 @@ impl Queue {
 impl Member {
     /// Parses `interface,penalty,name,state interface,ringinuse,wrapuptime,paused`.
     fn read(text: &str) -> Option<Self> {
-        let mut words = arguments(text).into_iter();
+        let mut words = split_arguments(text).into_iter();
         let interface = words.next().filter(|word| !word.is_empty())?;
         let penalty = words.next().and_then(|word| whole(&word)).unwrap_or(0);
         let mut word = || words.next().filter(|word| !word.is_empty());
@@ -265,7 +266,7 @@ impl Member {
             penalty: u32::try_from(penalty).unwrap_or(u32::MAX),
             name: name.filter(|name| *name != interface),
             state_from,
-            settings: others.filter(|(_, value)| !is_no(value)).collect(),
+            settings: others.filter(|(_, value)| !is_false(value)).collect(),
             interface,
         })
     }
@@ -312,7 +313,7 @@ fn phone_of(channel: &str) -> Option<String> {
 }
 
 /// Splits application arguments at commas outside quotes and brackets.
-fn arguments(text: &str) -> Vec<String> {
+fn split_arguments(text: &str) -> Vec<String> {
     let mut all = vec![String::new()];
     let (mut is_quoted, mut round, mut square) = (false, 0_usize, 0_usize);
     let mut letters = text.chars();
@@ -358,15 +359,15 @@ fn whole(text: &str) -> Option<u64> {
 }
 
 /// Returns whether a value is false. An empty value counts as false.
-pub(super) fn is_no(value: &str) -> bool {
+pub(super) fn is_false(value: &str) -> bool {
     const NO: [&str; 7] = ["", "no", "false", "n", "f", "0", "off"];
     NO.iter().any(|word| word.eq_ignore_ascii_case(value))
 }
 
 /// Returns whether a value is true.
 pub(super) fn is_yes(value: &str) -> bool {
-    const YES: [&str; 6] = ["yes", "true", "y", "t", "1", "on"];
-    YES.iter().any(|word| word.eq_ignore_ascii_case(value))
+    const TRUE_VALUES: [&str; 6] = ["yes", "true", "y", "t", "1", "on"];
+    TRUE_VALUES.iter().any(|word| word.eq_ignore_ascii_case(value))
 }
 
 fn unquoted(text: &str) -> &str {

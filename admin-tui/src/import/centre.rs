@@ -10,7 +10,7 @@ use acd::limits::{DURATION_MAX, LABEL_BYTES_MAX, QUEUE_LENGTH_MAX, QUEUES_PER_AG
 use acd::text::Label;
 use acd::time::Millis;
 
-use super::asterisk::{Agent, Asterisk, Queue, is_no, is_yes};
+use super::asterisk::{Agent, Asterisk, Queue, is_false, is_yes};
 use crate::centre_file::{
     AgentEntry, CentreFile, CentreFileError, Duration, Named, Parsed, PhoneEntry, QueueEntry,
     SiteEntry, TargetEntry, Text,
@@ -19,7 +19,7 @@ use crate::names;
 use crate::output::plain;
 
 /// Default site id.
-const SITE: &str = "main";
+const DEFAULT_SITE: &str = "main";
 const GRADE_MAX: u32 = 10;
 /// Wrap width for standalone comments.
 const COLUMNS_MAX: usize = 100;
@@ -27,10 +27,10 @@ const COLUMNS_MAX: usize = 100;
 const VALUE_CHARS_MAX: usize = 80;
 
 /// Asterisk settings that have an equivalent field.
-const WITH_FIELD: [&str; 5] = ["timeout", "retry", "wrapuptime", "maxlen", "servicelevel"];
+const MAPPED_SETTINGS: [&str; 5] = ["timeout", "retry", "wrapuptime", "maxlen", "servicelevel"];
 
 /// A group of Asterisk settings without an equivalent field.
-struct Unlike {
+struct UnmappedSettings {
     /// Setting names. A trailing `*` matches any suffix.
     settings: &'static [&'static str],
     /// Values that match Quorumcall's behaviour and need no comment.
@@ -43,8 +43,8 @@ const NO_AGENTS: &str =
     "here callers may wait while no agent is logged in, unless the queue is closed";
 
 /// Settings without an equivalent. The first match wins.
-const UNLIKE: [Unlike; 11] = [
-    Unlike {
+const UNMAPPED_SETTINGS: [UnmappedSettings; 11] = [
+    UnmappedSettings {
         settings: &[
             "announce*",
             "min-announce-frequency",
@@ -58,44 +58,48 @@ const UNLIKE: [Unlike; 11] = [
         as_here: &["no"],
         why: "here front ends play music and announcements",
     },
-    Unlike {
+    UnmappedSettings {
         settings: &["weight"],
         as_here: &["no"],
         why: "here agents serve the queue first in which they have the best grade",
     },
-    Unlike { settings: &["joinempty"], as_here: &["yes"], why: NO_AGENTS },
-    Unlike { settings: &["leavewhenempty"], as_here: &["no"], why: NO_AGENTS },
-    Unlike {
+    UnmappedSettings { settings: &["joinempty"], as_here: &["yes"], why: NO_AGENTS },
+    UnmappedSettings { settings: &["leavewhenempty"], as_here: &["no"], why: NO_AGENTS },
+    UnmappedSettings {
         settings: &["autopause"],
         as_here: &["yes", "all"],
         why: "here an agent who lets a call ring gets no more until ready again",
     },
-    Unlike {
+    UnmappedSettings {
         settings: &["ringinuse"],
         as_here: &["no"],
         why: "here an agent has one call at a time",
     },
-    Unlike {
+    UnmappedSettings {
         settings: &["autofill"],
         as_here: &["yes"],
         why: "here all free agents get calls at the same time",
     },
-    Unlike {
+    UnmappedSettings {
         settings: &["shared_lastcall"],
         as_here: &["yes"],
         why: "here wrap-up keeps an agent from the calls of all queues",
     },
-    Unlike {
+    UnmappedSettings {
         settings: &["context"],
         as_here: &["no"],
         why: "here front ends read the keys that callers press",
     },
-    Unlike {
+    UnmappedSettings {
         settings: &["persistentmembers"],
         as_here: &["no"],
         why: "agents who joined by the dial plan are in Asterisk's own database, which was not read",
     },
-    Unlike { settings: &["*"], as_here: &["no", "app"], why: "there is nothing like it here" },
+    UnmappedSettings {
+        settings: &["*"],
+        as_here: &["no", "app"],
+        why: "there is nothing like it here",
+    },
 ];
 
 /// Renders `centre.toml`, placing the Asterisk in `site`.
@@ -106,7 +110,7 @@ pub(super) fn write(
 ) -> Result<String, CentreFileError> {
     let queue_ids = ids("queue", asterisk.queues.iter().map(|queue| &*queue.name));
     let agent_ids = ids("agent", asterisk.agents.keys().map(String::as_str));
-    let home = site.map_or(SITE, SiteId::as_str);
+    let home = site.map_or(DEFAULT_SITE, SiteId::as_str);
     let mut page = Page::default();
     page.comment(&format!(
         "A contact centre made from the Asterisk in {}. Comments say what is different here, and what could \
@@ -121,7 +125,7 @@ pub(super) fn write(
         page.comment("Not read:");
     }
     asterisk.notes.iter().for_each(|note| page.comment(&format!("- {note}")));
-    let general = differences(&asterisk.general);
+    let general = describe_unmapped(&asterisk.general);
     if !general.is_empty() {
         page.comment("");
         page.comment("For all queues:");
@@ -158,7 +162,9 @@ pub(super) fn write(
         let mut queues: Vec<_> = agent
             .queues
             .iter()
-            .map(|(queue, penalty)| (grades[&**queue].of_penalty(*penalty), &queue_ids[&**queue]))
+            .map(|(queue, penalty)| {
+                (grades[&**queue].grade_for_penalty(*penalty), &queue_ids[&**queue])
+            })
             .collect();
         queues.sort();
         let unserved = queues.split_off(queues.len().min(QUEUES_PER_AGENT_MAX));
@@ -179,7 +185,7 @@ pub(super) fn write(
         agent.notes.iter().for_each(|note| page.comment(&format!("{note}: not carried over")));
     }
 
-    let mut phones = asterisk.phones_of_nobody().peekable();
+    let mut phones = asterisk.unassigned_phones().peekable();
     if phones.peek().is_some() {
         page.text.push('\n');
         page.comment("Phones that are in no queue:");
@@ -265,7 +271,7 @@ impl Page {
                  known: name the queue in `queues` of its agents",
             );
         }
-        differences(&queue.settings).iter().for_each(|difference| self.comment(difference));
+        describe_unmapped(&queue.settings).iter().for_each(|difference| self.comment(difference));
         Ok(())
     }
 }
@@ -287,31 +293,35 @@ fn strategy(queue: &Queue) -> (Strategy, String) {
             let how = "linear: here grades say who is called first, as penalties do";
             (Strategy::LongestIdle, how.into())
         }
-        unknown => (Strategy::LongestIdle, format!("{} is unknown, so {ALL}", short(unknown))),
+        unknown => {
+            (Strategy::LongestIdle, format!("{} is unknown, so {ALL}", truncate_value(unknown)))
+        }
     };
     let how = match &queue.strategy_written {
-        Some(last) => format!("{how} ({} never counted: Asterisk takes the first)", short(last)),
+        Some(last) => {
+            format!("{how} ({} never counted: Asterisk takes the first)", truncate_value(last))
+        }
         None => how,
     };
     (strategy, how)
 }
 
 /// Describes the settings that have no equivalent, one line per reason.
-fn differences(settings: &BTreeMap<String, String>) -> Vec<String> {
+fn describe_unmapped(settings: &BTreeMap<String, String>) -> Vec<String> {
     let mut found: BTreeMap<&str, Vec<String>> = BTreeMap::new();
-    for (name, value) in settings.iter().filter(|(name, _)| !WITH_FIELD.contains(&&***name)) {
+    for (name, value) in settings.iter().filter(|(name, _)| !MAPPED_SETTINGS.contains(&&***name)) {
         let is_of = |setting: &&str| match setting.strip_suffix('*') {
             Some(start) => name.starts_with(start),
             None => name == setting,
         };
         let word: &str = match value {
-            value if is_no(value) => "no",
+            value if is_false(value) => "no",
             value if is_yes(value) => "yes",
             value => value,
         };
-        let unlike = UNLIKE.iter().find(|unlike| unlike.settings.iter().any(is_of));
+        let unlike = UNMAPPED_SETTINGS.iter().find(|unlike| unlike.settings.iter().any(is_of));
         if let Some(unlike) = unlike.filter(|unlike| !unlike.as_here.contains(&word)) {
-            let setting = format!("{} = {}", short(name), short(value));
+            let setting = format!("{} = {}", truncate_value(name), truncate_value(value));
             found.entry(unlike.why).or_default().push(setting);
         }
     }
@@ -320,7 +330,8 @@ fn differences(settings: &BTreeMap<String, String>) -> Vec<String> {
 
 /// Returns an agent's phone, if known, and a comment with the field to attach it to.
 fn phone(asterisk: &Asterisk, agent: &Agent) -> (Option<PhoneEntry>, (&'static str, String)) {
-    let called = agent.interfaces.iter().map(|name| short(name)).collect::<Vec<_>>().join(", ");
+    let called =
+        agent.interfaces.iter().map(|name| truncate_value(name)).collect::<Vec<_>>().join(", ");
     let Some(phone) = &agent.phone else {
         let why = match called.is_empty() {
             true => "logs in at any phone".into(),
@@ -329,7 +340,11 @@ fn phone(asterisk: &Asterisk, agent: &Agent) -> (Option<PhoneEntry>, (&'static s
         return (None, ("id", why));
     };
     let Ok(name) = text(phone) else {
-        let why = format!("phone PJSIP/{} needs another name: {}", short(phone), PhoneName::FORM);
+        let why = format!(
+            "phone PJSIP/{} needs another name: {}",
+            truncate_value(phone),
+            PhoneName::FORM
+        );
         return (None, ("id", why));
     };
     let mut comments = Vec::new();
@@ -358,7 +373,7 @@ impl Grades {
     }
 
     /// Returns the grade for a penalty. Unless ranked, penalty 0 is grade 1, and so on.
-    fn of_penalty(&self, penalty: u32) -> u32 {
+    fn grade_for_penalty(&self, penalty: u32) -> u32 {
         let before = match self.ranked.binary_search(&penalty) {
             Ok(rank) => u32::try_from(rank).unwrap_or(GRADE_MAX),
             Err(_) => penalty,
@@ -368,7 +383,7 @@ impl Grades {
 
     /// Returns a comment describing the mapping if it is by rank.
     fn changed(&self) -> Option<String> {
-        let pair = |penalty: &u32| format!("{penalty} is {}", self.of_penalty(*penalty));
+        let pair = |penalty: &u32| format!("{penalty} is {}", self.grade_for_penalty(*penalty));
         let pairs: Vec<_> = self.ranked.iter().take(2 * GRADE_MAX as usize).map(pair).collect();
         (!pairs.is_empty())
             .then(|| format!("Grades by the order of penalties: {}", pairs.join(", ")))
@@ -400,7 +415,7 @@ fn seconds(seconds: u64) -> Duration {
 }
 
 /// Truncates text to fit in a comment.
-fn short(text: &str) -> String {
+fn truncate_value(text: &str) -> String {
     match text.char_indices().nth(VALUE_CHARS_MAX) {
         Some((end, _)) => format!("{}…", &text[..end]),
         None => text.to_owned(),

@@ -23,7 +23,7 @@ use serde::Serialize;
 
 use crate::failure::{ErrorCode, Failure};
 use crate::options::Output;
-use crate::output::{Printed, print};
+use crate::output::{Printable, print};
 use crate::values::parse_site;
 use asterisk::Asterisk;
 use config::ConfigError;
@@ -56,7 +56,7 @@ pub struct AsteriskArgs {
 }
 
 #[derive(Debug, Serialize)]
-struct Imported {
+struct ImportResult {
     /// The file written, or `None` if the text is printed.
     file: Option<String>,
     queues: usize,
@@ -66,7 +66,7 @@ struct Imported {
     toml: String,
 }
 
-impl Printed for Imported {
+impl Printable for ImportResult {
     fn table(&self) -> String {
         let Self { file, queues, agents, phones, toml } = self;
         match file {
@@ -115,7 +115,7 @@ impl ImportVerb {
         if let Some(path) = out {
             save(path, &toml, *force)?;
         }
-        let imported = Imported {
+        let imported = ImportResult {
             file: out.as_ref().map(|path| path.display().to_string()),
             queues: asterisk.queues.len(),
             agents: asterisk.agents.len(),

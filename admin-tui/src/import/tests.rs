@@ -121,7 +121,7 @@ fn as_listed(asterisk: &Asterisk) -> Value {
     let agents = agents
         .map(|(number, agent)| (number, json!({ "name": agent.name, "queues": agent.queues })));
     let phones = asterisk.phones.iter().map(|(name, phone)| (name, phone.to_string()));
-    let nobodys = asterisk.phones_of_nobody().map(|(name, _)| name);
+    let nobodys = asterisk.unassigned_phones().map(|(name, _)| name);
     in_order(json!({
         "queues": queues.collect::<BTreeMap<_, _>>(),
         "agents": agents.collect::<BTreeMap<_, _>>(),

@@ -11,7 +11,7 @@ use super::{decimal_mark, duration, plain, time, zone};
 use crate::failure::{ErrorCode, Failure};
 
 /// Skew between log time and the local clock above which it is reported.
-const CLOCK_DIFFERENCE_MS_MIN: u64 = 5_000;
+const CLOCK_SKEW_MS_MIN: u64 = 5_000;
 
 /// The age of a response and the state of the responding node.
 #[derive(Clone, Debug, Serialize)]
@@ -136,7 +136,7 @@ impl Freshness {
         let part = fixed(self.part);
         let mut line =
             tr!("{age}, lag {lag}, {part} node {node} ({site})", age, lag, part, node, site);
-        if now_ms.abs_diff(*read_ms) > CLOCK_DIFFERENCE_MS_MIN {
+        if now_ms.abs_diff(*read_ms) > CLOCK_SKEW_MS_MIN {
             let (time, by) = (time(*now_ms), duration(now_ms.abs_diff(*read_ms)));
             line += ", ";
             line += &match now_ms < read_ms {

@@ -29,7 +29,7 @@ pub(crate) fn duration(ms: u64) -> String {
 
 /// Rounds a running duration down to limit screen updates: to seconds, to ten seconds from one
 /// minute, and to minutes from ten minutes.
-pub(crate) fn in_steps(ms: u64) -> u64 {
+pub(crate) fn round_for_display(ms: u64) -> u64 {
     let step = match ms {
         0..60_000 => 1_000,
         60_000..600_000 => 10_000,
@@ -129,7 +129,7 @@ mod tests {
             (767_000, "12m"),
             (7_549_000, "2h 05m"),
         ] {
-            assert_eq!(duration(in_steps(ms)), text);
+            assert_eq!(duration(round_for_display(ms)), text);
         }
     }
 

@@ -24,11 +24,13 @@ use crate::options::Output;
 pub(crate) use client::counters::{OutgoingCounters, QueueCounters, share};
 pub(crate) use counters::{AgentCounts, AgentMetrics, BusyCounts, OutgoingMetrics, QueueMetrics};
 pub(crate) use freshness::{Freshness, incomplete, may_lack};
-pub(crate) use human::{ago, ahead, decimal_mark, duration, in_steps, one_of, percent, time};
+pub(crate) use human::{
+    ago, ahead, decimal_mark, duration, one_of, percent, round_for_display, time,
+};
 pub use sheet::Separator;
 pub(crate) use sheet::{Cell, CsvStyle, Heading, Kind, Sheet, SheetKind};
-pub use table::write_tables_for_programs;
-pub(crate) use table::{Column, Facts, Table, are_tables_for_programs, left, right, whole};
+pub use table::set_machine_readable;
+pub(crate) use table::{Column, Facts, Table, is_machine_readable, left, right, whole};
 pub(crate) use text::plain;
 pub(crate) use zone::{
     choose as choose_zone, chosen as chosen_zone, for_programs, note as note_zone,
@@ -36,7 +38,7 @@ pub(crate) use zone::{
 };
 
 /// A printable command result.
-pub trait Printed: Serialize {
+pub trait Printable: Serialize {
     /// Returns the human-readable form.
     fn table(&self) -> String;
 }
@@ -46,7 +48,7 @@ pub trait Printed: Serialize {
 /// # Errors
 ///
 /// Fails if the result cannot be serialised as JSON.
-pub fn print(answer: &impl Printed, output: Output) -> Result<String, Failure> {
+pub fn print(answer: &impl Printable, output: Output) -> Result<String, Failure> {
     match output {
         Output::Table | Output::Markdown => Ok(answer.table()),
         Output::Json => json(answer),

@@ -11,7 +11,7 @@ use rust_xlsxwriter::{DocProperties, ExcelDateTime, Format, Workbook, XlsxError}
 
 use super::text::without_escapes;
 
-const TIME: &str = "%Y-%m-%d %H:%M:%S";
+const TIME_FORMAT: &str = "%Y-%m-%d %H:%M:%S";
 /// Document comment for a workbook with incomplete data.
 const INCOMPLETE: &str = "Incomplete: the node that answered lacks some records.";
 
@@ -160,7 +160,7 @@ impl Sheet {
             Cell::Share(share) => decimal(share.to_string()),
             Cell::Time(ms) => {
                 let time = self.civil(*ms);
-                time.map_or_else(String::new, |time| time.strftime(TIME).to_string())
+                time.map_or_else(String::new, |time| time.strftime(TIME_FORMAT).to_string())
             }
         }
     }
@@ -195,9 +195,12 @@ impl Sheet {
                         sheet.write_number_with_format(row, column, *part, &share)?
                     }
                     Cell::Time(ms) => match self.civil(*ms) {
-                        Some(at) => {
-                            sheet.write_datetime_with_format(row, column, &excel(at)?, &time)?
-                        }
+                        Some(at) => sheet.write_datetime_with_format(
+                            row,
+                            column,
+                            &excel_date_time(at)?,
+                            &time,
+                        )?,
                         None => continue,
                     },
                 };
@@ -276,7 +279,7 @@ fn resembles_value(text: &str) -> bool {
             && words.all(is_part_of_value)
 }
 
-fn excel(at: DateTime) -> Result<ExcelDateTime, XlsxError> {
+fn excel_date_time(at: DateTime) -> Result<ExcelDateTime, XlsxError> {
     // These are never negative.
     let [month, day, minute] = [at.month(), at.day(), at.minute()].map(|part| part as u8);
     let day = ExcelDateTime::from_ymd(at.year() as u16, month, day)?;

@@ -15,19 +15,19 @@ const COLUMN_WIDTH_MAX: usize = 64;
 /// The gap between columns.
 const GAP: &str = "  ";
 /// Width of a standard terminal, less the last cell.
-const TABLE_WIDTH_USUAL: usize = 79;
+const STANDARD_TABLE_WIDTH: usize = 79;
 
 /// Whether this process writes machine-readable tables.
-static FOR_PROGRAMS: AtomicBool = AtomicBool::new(false);
+static MACHINE_READABLE: AtomicBool = AtomicBool::new(false);
 
 /// Selects machine-readable or human-readable tables for this process.
-pub fn write_tables_for_programs(are_readers: bool) {
-    FOR_PROGRAMS.store(are_readers, Ordering::Relaxed);
+pub fn set_machine_readable(are_readers: bool) {
+    MACHINE_READABLE.store(are_readers, Ordering::Relaxed);
 }
 
 /// Returns whether this process writes machine-readable tables.
-pub(crate) fn are_tables_for_programs() -> bool {
-    FOR_PROGRAMS.load(Ordering::Relaxed)
+pub(crate) fn is_machine_readable() -> bool {
+    MACHINE_READABLE.load(Ordering::Relaxed)
 }
 
 #[derive(Clone, Copy)]
@@ -45,7 +45,7 @@ pub(crate) struct Column {
 impl Column {
     /// Restricts the column to human-readable output, when scripts can find the data in other
     /// columns.
-    pub(crate) const fn for_people(self) -> Self {
+    pub(crate) const fn human_only(self) -> Self {
         Self { for_programs: Some(false), ..self }
     }
 
@@ -62,7 +62,7 @@ impl Column {
 
     /// Lets the column wrap if the table is wider than a standard terminal. For sentences and lists
     /// such as `billing 1, general 2`.
-    pub(crate) const fn of_lists(self) -> Self {
+    pub(crate) const fn wrappable(self) -> Self {
         Self { whole: true, folds: true, ..self }
     }
 }
@@ -99,13 +99,13 @@ impl<const N: usize> Table<N> {
         self.rows.push(cells.map(|cell| {
             let is_whole = columns.next().is_some_and(|column| column.whole);
             let cell = plain(&cell);
-            if is_whole || are_tables_for_programs() { cell.into_owned() } else { cut(&cell) }
+            if is_whole || is_machine_readable() { cell.into_owned() } else { cut(&cell) }
         }));
     }
 
     /// Renders the header and rows, or `nothing` if there are no rows.
     pub(crate) fn text(&self, nothing: &str) -> String {
-        self.text_for(are_tables_for_programs(), nothing)
+        self.text_for(is_machine_readable(), nothing)
     }
 
     fn text_for(&self, programs: bool, nothing: &str) -> String {
@@ -120,7 +120,7 @@ impl<const N: usize> Table<N> {
                 std::array::from_fn(|at| if widths[at] == 0 { "" } else { row[at].as_str() });
             loop {
                 let line: [&str; N] = std::array::from_fn(|at| {
-                    let (line, below) = folded(rest[at], widths[at]);
+                    let (line, below) = split_at_width(rest[at], widths[at]);
                     rest[at] = below;
                     line
                 });
@@ -146,7 +146,7 @@ impl<const N: usize> Table<N> {
         let (mut widths, least) = (widest(UnicodeWidthStr::width), widest(longest_part));
         let shown = widths.iter().filter(|width| **width > 0).count();
         let gaps = GAP.len() * shown.saturating_sub(1);
-        while !programs && widths.iter().sum::<usize>() + gaps > TABLE_WIDTH_USUAL {
+        while !programs && widths.iter().sum::<usize>() + gaps > STANDARD_TABLE_WIDTH {
             let lists = (0..N).filter(|at| self.columns[*at].folds && widths[*at] > least[*at]);
             let Some(widest) = lists.max_by_key(|at| widths[*at]) else { break };
             widths[widest] -= 1;
@@ -210,7 +210,7 @@ impl Facts {
 
 /// Returns the wrap points: spaces, except between a name and its number as in
 /// `billing 1, general 2`.
-fn ends(text: &str) -> impl Iterator<Item = usize> {
+fn wrap_points(text: &str) -> impl Iterator<Item = usize> {
     let spaces = text.match_indices(' ').map(|(at, _)| at);
     spaces.filter(move |at| {
         let is_number = text[at + 1..].starts_with(|c: char| c.is_ascii_digit());
@@ -219,18 +219,18 @@ fn ends(text: &str) -> impl Iterator<Item = usize> {
 }
 
 /// Splits text into a line of at most `width` cells, if possible, and the remainder.
-fn folded(text: &str, width: usize) -> (&str, &str) {
+fn split_at_width(text: &str, width: usize) -> (&str, &str) {
     if text.width() <= width {
         return (text, "");
     }
-    let end = ends(text).take_while(|end| text[..*end].width() <= width).last();
+    let end = wrap_points(text).take_while(|end| text[..*end].width() <= width).last();
     end.map_or((text, ""), |end| (&text[..end], text[end..].trim_start()))
 }
 
 /// Returns the width of the longest unbreakable segment.
 fn longest_part(text: &str) -> usize {
-    let starts = std::iter::once(0).chain(ends(text));
-    let parts = starts.zip(ends(text).chain([text.len()]));
+    let starts = std::iter::once(0).chain(wrap_points(text));
+    let parts = starts.zip(wrap_points(text).chain([text.len()]));
     parts.map(|(start, end)| text[start..end].trim_start().width()).max().unwrap_or(0)
 }
 
@@ -286,14 +286,14 @@ mod tests {
 
     #[test]
     fn lists_wrap_when_table_is_too_wide() {
-        let mut table = Table::new([left("AGENT"), left("SERVES").of_lists(), left("OUTCOME")]);
+        let mut table = Table::new([left("AGENT"), left("SERVES").wrappable(), left("OUTCOME")]);
         table.row(["anna".into(), "billing 1, general 2".into(), "done".into()]);
         let text = table.text("none");
         assert!(text.ends_with("anna   billing 1, general 2  done\n"), "{text}");
         let long = "b".repeat(40);
         table.row([long.clone(), "billing 1, general 2, sales 10, vip 3".into(), "done".into()]);
         let text = table.text("none");
-        assert!(text.lines().all(|line| line.width() <= TABLE_WIDTH_USUAL), "{text}");
+        assert!(text.lines().all(|line| line.width() <= STANDARD_TABLE_WIDTH), "{text}");
         let rows: Vec<_> = text.lines().skip(2).map(str::trim_start).collect();
         let first = format!("{long}  billing 1, general 2,         done");
         assert_eq!(rows, [first.as_str(), "sales 10, vip 3"], "{text}");
@@ -301,11 +301,11 @@ mod tests {
 
     #[test]
     fn sentences_wrap_when_table_is_too_wide() {
-        let mut table = Table::new([left("AGENT"), left("THEN").of_lists(), left("OUTCOME")]);
+        let mut table = Table::new([left("AGENT"), left("THEN").wrappable(), left("OUTCOME")]);
         let then = "offline; 2 conversations go on WITHOUT THE AGENT";
         table.row(["a".repeat(37), then.into(), "planned".into()]);
         let text = table.text("none");
-        assert!(text.lines().all(|line| line.width() <= TABLE_WIDTH_USUAL), "{text}");
+        assert!(text.lines().all(|line| line.width() <= STANDARD_TABLE_WIDTH), "{text}");
         let rows: Vec<_> = text.lines().skip(1).map(|line| line[37..].trim()).collect();
         assert_eq!(
             rows,
@@ -319,8 +319,8 @@ mod tests {
         let mut table = Table::new([
             left("AGENT"),
             right("CONTACTS").for_programs(),
-            left("SERVES").of_lists(),
-            left("OUTCOME").for_people(),
+            left("SERVES").wrappable(),
+            left("OUTCOME").human_only(),
             right("BUSY"),
         ]);
         let serves = format!("billing 1, general 2, {} 3", "b".repeat(64));

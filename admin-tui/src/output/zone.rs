@@ -7,13 +7,13 @@ use std::sync::OnceLock;
 use hours::Zone;
 
 /// The zone chosen by the user. If unset, the centre's zone applies.
-static CHOSEN: OnceLock<Zone> = OnceLock::new();
+static USER_ZONE: OnceLock<Zone> = OnceLock::new();
 
 thread_local! {
     /// The centre's zone and its name, from the last response read on this thread.
-    static OF_CENTRE: RefCell<(String, Zone)> = RefCell::new((String::new(), Zone::utc()));
+    static CENTRE_ZONE: RefCell<(String, Zone)> = RefCell::new((String::new(), Zone::utc()));
     /// Whether this thread is producing machine-readable output.
-    static FOR_PROGRAMS: Cell<bool> = const { Cell::new(false) };
+    static MACHINE_READABLE: Cell<bool> = const { Cell::new(false) };
 }
 
 /// Sets the process's zone to `asked`, or else to the `TZ` environment variable.
@@ -24,7 +24,7 @@ pub(crate) fn choose(asked: Option<&Zone>) {
     };
     if let Some(zone) = asked.cloned().or_else(of_environment) {
         // Only the first choice takes effect.
-        _ = CHOSEN.set(zone);
+        _ = USER_ZONE.set(zone);
     }
 }
 
@@ -32,7 +32,7 @@ pub(crate) fn choose(asked: Option<&Zone>) {
 ///
 /// An empty name is ignored, because older nodes send the zone only with the cluster status.
 pub(crate) fn note(name: &str) {
-    OF_CENTRE.with_borrow_mut(|(known, zone)| {
+    CENTRE_ZONE.with_borrow_mut(|(known, zone)| {
         if !name.is_empty() && *known != name {
             *zone = name.parse().unwrap_or_else(|_| Zone::utc());
             name.clone_into(known);
@@ -42,18 +42,18 @@ pub(crate) fn note(name: &str) {
 
 /// Returns the zone chosen by the user, if any.
 pub(crate) fn chosen() -> Option<Zone> {
-    CHOSEN.get().cloned()
+    USER_ZONE.get().cloned()
 }
 
 /// Returns the zone in which user input is interpreted.
 pub(crate) fn of_people() -> Zone {
-    let of_centre = || OF_CENTRE.with_borrow(|(_, zone)| zone.clone());
+    let of_centre = || CENTRE_ZONE.with_borrow(|(_, zone)| zone.clone());
     chosen().unwrap_or_else(of_centre)
 }
 
 /// Returns the zone for this thread's output.
 pub(super) fn shown() -> Zone {
-    if FOR_PROGRAMS.get() { Zone::utc() } else { of_people() }
+    if MACHINE_READABLE.get() { Zone::utc() } else { of_people() }
 }
 
 /// Calls `run` with times formatted in UTC, for machine-readable output.
@@ -62,9 +62,9 @@ pub(crate) fn for_programs<T>(run: impl FnOnce() -> T) -> T {
     struct Restore(bool);
     impl Drop for Restore {
         fn drop(&mut self) {
-            FOR_PROGRAMS.set(self.0);
+            MACHINE_READABLE.set(self.0);
         }
     }
-    let _restore = Restore(FOR_PROGRAMS.replace(true));
+    let _restore = Restore(MACHINE_READABLE.replace(true));
     run()
 }

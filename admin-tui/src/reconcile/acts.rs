@@ -16,7 +16,7 @@ use acd::time::LogTime;
 use acd::webhook::WebhookConfig;
 use toml::Value;
 
-use super::difference::{Field, Fields, added, changed, differing};
+use super::difference::{Field, Fields, added, changed, diff_fields};
 use super::object::Object;
 use crate::output::time;
 
@@ -24,13 +24,13 @@ use crate::output::time;
 /// created the previous state.
 pub(crate) fn fields_changed(command: &Command, inverse: &Command, at: LogTime) -> Vec<Field> {
     if let Command::Config(C::PutWebhook { .. } | C::DeleteWebhook { .. }) = command {
-        return differing(webhook(inverse), webhook(command));
+        return diff_fields(webhook(inverse), webhook(command));
     }
     if let Command::Config(C::MoveAgent { .. } | C::EndMove { .. }) = command {
-        let (mut before, after) = (moved(inverse), moved(command));
+        let (mut before, after) = (move_fields(inverse), move_fields(command));
         // Fields that a move omits are unchanged.
         before.retain(|field, _| after.is_empty() || after.contains_key(field));
-        return differing(before, after);
+        return diff_fields(before, after);
     }
     if opens_or_closes(inverse) && opens_or_closes(command) {
         let [before, after] = [closed_until(inverse), closed_until(command)];
@@ -67,7 +67,7 @@ fn webhook(command: &Command) -> Fields {
 }
 
 /// Returns the agent fields that a move sets. Empty if the command ends a move.
-fn moved(command: &Command) -> Fields {
+fn move_fields(command: &Command) -> Fields {
     let Command::Config(C::MoveAgent { queues, home_site, .. }) = command else {
         return Fields::new();
     };
@@ -115,15 +115,17 @@ fn object_of(command: &Command) -> Option<Whole> {
         }
         C::PutQueue { config, .. } => WholeQueue::from(config).into(),
         C::PutCallbacks { queue, rules, .. } => {
-            WholeQueue { callbacks: rules, ..any_queue(queue)? }.into()
+            WholeQueue { callbacks: rules, ..default_queue(queue)? }.into()
         }
         C::PutRecording { queue, rules, .. } => {
-            WholeQueue { recording: rules, ..any_queue(queue)? }.into()
+            WholeQueue { recording: rules, ..default_queue(queue)? }.into()
         }
-        C::PutCard { queue, rules, .. } => WholeQueue { card: rules, ..any_queue(queue)? }.into(),
+        C::PutCard { queue, rules, .. } => {
+            WholeQueue { card: rules, ..default_queue(queue)? }.into()
+        }
         C::PutAgent { config, .. } => WholeAgent::from(config).into(),
-        C::PutPhone { agent, phone, .. } => WholeAgent { phone, ..any_agent(agent)? }.into(),
-        C::PutTeams { agent, teams, .. } => WholeAgent { teams, ..any_agent(agent)? }.into(),
+        C::PutPhone { agent, phone, .. } => WholeAgent { phone, ..default_agent(agent)? }.into(),
+        C::PutTeams { agent, teams, .. } => WholeAgent { teams, ..default_agent(agent)? }.into(),
         C::PutPrincipal { principal, roles, site, .. } => {
             WholePrincipal { roles, site, ..nobody(principal) }.into()
         }
@@ -144,12 +146,12 @@ fn object_of(command: &Command) -> Option<Whole> {
     })
 }
 
-fn any_queue(id: QueueId) -> Option<WholeQueue> {
+fn default_queue(id: QueueId) -> Option<WholeQueue> {
     let name = Label::new(id.as_str()).ok()?;
     Some(QueueConfig::new(id, name).into())
 }
 
-fn any_agent(id: AgentId) -> Option<WholeAgent> {
+fn default_agent(id: AgentId) -> Option<WholeAgent> {
     let (name, site) = (Label::new(id.as_str()).ok()?, SiteId::new("site").ok()?);
     Some(AgentConfig::new(id, name, site).into())
 }

@@ -20,7 +20,7 @@ use crate::centre_file::Written;
 use crate::output::one_of;
 
 /// Pseudo-field for the rules that generate future opening hours and reporting days.
-const GOES_ON: &str = "goes on by";
+const RECURRENCE_FIELD: &str = "goes on by";
 
 /// Maximum characters of those rules to show.
 const RULES_SHOWN: usize = 60;
@@ -68,7 +68,11 @@ pub(crate) struct Field {
 impl fmt::Display for Field {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         // Other field names come from the file and are not translated.
-        let field = if self.field == GOES_ON { fixed(GOES_ON) } else { self.field.as_str() };
+        let field = if self.field == RECURRENCE_FIELD {
+            fixed(RECURRENCE_FIELD)
+        } else {
+            self.field.as_str()
+        };
         write!(f, "{field}: ")?;
         match (&self.before, &self.after) {
             (None, Some(after)) => f.write_str(after),
@@ -125,14 +129,15 @@ pub(super) fn is_self(object: &Object, applies: &PrincipalId) -> bool {
 }
 
 /// Mandatory fields, which are shown for every new object.
-const ALWAYS_TOLD: [&str; 2] = ["home_site", "name"];
+const MANDATORY_FIELDS: [&str; 2] = ["home_site", "name"];
 
 pub(super) fn added(object: &Object, after: &Whole) -> Change {
-    let other = fields_between(default_of(after).as_ref(), after);
+    let other = diff_objects(default_of(after).as_ref(), after);
     let is_told = |field: &Field| {
-        ALWAYS_TOLD.contains(&&*field.field) || other.iter().any(|other| other.field == field.field)
+        MANDATORY_FIELDS.contains(&&*field.field)
+            || other.iter().any(|other| other.field == field.field)
     };
-    let mut fields = fields_between(None, after);
+    let mut fields = diff_objects(None, after);
     fields.retain(is_told);
     if let Whole::Calendar(calendar) = after {
         let openings = one_of(calendar.config.open.len() as u64, "opening", "openings");
@@ -158,17 +163,17 @@ pub(super) fn changed(
     if before == after {
         return None;
     }
-    let mut fields = fields_between(Some(before), after);
-    let (rules_before, rules_after) = (goes_on_by(before), goes_on_by(after));
+    let mut fields = diff_objects(Some(before), after);
+    let (rules_before, rules_after) = (recurrence_rules(before), recurrence_rules(after));
     let is_renewal = rules_before == rules_after
         && fields.iter().all(|field| field.field == "covers_until")
-        && reaches_further(before, after, now);
+        && extends_horizon(before, after, now);
     let what = if is_renewal { What::Renewed } else { What::Changed };
-    fields.extend(instants_between(before, after, what, now));
+    fields.extend(diff_instants(before, after, what, now));
     // Show the rules only if no other field reveals the change.
     if rules_before != rules_after && fields.is_empty() {
         let (before, after) = (rules_before.map(shortened), rules_after.map(shortened));
-        fields.push(Field { field: GOES_ON.into(), before, after });
+        fields.push(Field { field: RECURRENCE_FIELD.into(), before, after });
     }
     Some(Change {
         object: object.clone(),
@@ -209,17 +214,17 @@ fn default_of(after: &Whole) -> Option<Whole> {
 }
 
 /// Returns the differing fields, sorted by name.
-fn fields_between(before: Option<&Whole>, after: &Whole) -> Vec<Field> {
+fn diff_objects(before: Option<&Whole>, after: &Whole) -> Vec<Field> {
     let fields =
         |object: &Whole| Written::of(object).iter().flat_map(Written::fields).collect::<Fields>();
-    differing(before.map(fields).unwrap_or_default(), fields(after))
+    diff_fields(before.map(fields).unwrap_or_default(), fields(after))
 }
 
 /// An object's field values as TOML, by name.
 pub(super) type Fields = BTreeMap<String, String>;
 
 /// Returns the fields whose values differ, sorted by name.
-pub(super) fn differing(before: Fields, mut after: Fields) -> Vec<Field> {
+pub(super) fn diff_fields(before: Fields, mut after: Fields) -> Vec<Field> {
     let mut found = Vec::new();
     for (field, before) in before {
         let after = after.remove(&field);
@@ -234,7 +239,7 @@ pub(super) fn differing(before: Fields, mut after: Fields) -> Vec<Field> {
 }
 
 /// Returns the rules that generate future opening hours or reporting days.
-fn goes_on_by(object: &Whole) -> Option<&Rules> {
+fn recurrence_rules(object: &Whole) -> Option<&Rules> {
     match object {
         Whole::Calendar(calendar) => calendar.rules.as_ref(),
         Whole::Settings(settings) => settings.days.as_ref(),
@@ -250,7 +255,7 @@ fn shortened(rules: &Rules) -> String {
 
 /// Returns whether `after` extends the compiled times of `before` and agrees with them up to the
 /// old horizon.
-fn reaches_further(before: &Whole, after: &Whole, now: LogTime) -> bool {
+fn extends_horizon(before: &Whole, after: &Whole, now: LogTime) -> bool {
     match (before, after) {
         (Whole::Calendar(before), Whole::Calendar(after)) => {
             before.config.covers_until < after.config.covers_until
@@ -265,7 +270,7 @@ fn reaches_further(before: &Whole, after: &Whole, now: LogTime) -> bool {
 }
 
 /// Returns the instants removed from and added to an object's list of times.
-fn instants_between(before: &Whole, after: &Whole, what: What, now: LogTime) -> Option<Field> {
+fn diff_instants(before: &Whole, after: &Whole, what: What, now: LogTime) -> Option<Field> {
     let (field, before, after) = match (before, after) {
         (Whole::Calendar(before), Whole::Calendar(after)) => {
             // The other fields already show the new horizon.

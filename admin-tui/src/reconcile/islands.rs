@@ -11,10 +11,10 @@ use super::running::Running;
 use crate::centre_file::CentreFile;
 
 /// Default time without a quorum before a site enters island mode.
-const ISLAND_AFTER: Millis = Millis::seconds(10);
+const DEFAULT_ISLAND_DELAY: Millis = Millis::seconds(10);
 
 /// Applies the default to sites whose entries omit `island`.
-pub(super) fn by_default(wanted: &mut [Whole], file: &CentreFile, running: &Running) {
+pub(super) fn apply_island_default(wanted: &mut [Whole], file: &CentreFile, running: &Running) {
     let there = || running.objects.values().map(|configured| &configured.whole);
     let sites =
         || there().filter_map(|it| if let Whole::Site(site) = it { Some(site) } else { None });
@@ -30,7 +30,7 @@ pub(super) fn by_default(wanted: &mut [Whole], file: &CentreFile, running: &Runn
             && is_unsaid(&site.config.id)
             && (is_new || is_on(&site.config.id))
         {
-            site.options.island = Some(ISLAND_AFTER);
+            site.options.island = Some(DEFAULT_ISLAND_DELAY);
         }
     }
 }

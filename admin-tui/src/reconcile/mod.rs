@@ -47,12 +47,12 @@ use send::{Outcome, send};
 
 use crate::centre_file::{CentreFile, CentreFileError, limited};
 use crate::cli::{
-    ApplyArgs, Ask, Consent, DiffArgs, Flow, Forecast, Proposal, STANDARD_INPUT, uncertain,
+    ApplyArgs, Ask, Consent, DiffArgs, Flow, Forecast, Proposal, STANDARD_INPUT, preview_caveat,
 };
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Printed, plain, print};
+use crate::output::{Printable, plain, print};
 use crate::terminal::Terminal;
 
 /// Maximum file size in bytes, ample for the maximum number of agents.
@@ -60,7 +60,7 @@ const FILE_BYTES_MAX: u64 = 64 << 20;
 
 pub(crate) fn diff(options: &Options, args: &DiffArgs) -> Result<Answer, Failure> {
     let file = read_file(&args.file, args.prune)?;
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     let plan = ApplyPlan::make(&conversation, &args.file, &file, args.prune, true)?;
     let text = print(&plan.report, options.output)?;
     let drift = args.check && plan.report.has_drifted();
@@ -84,7 +84,7 @@ pub(crate) fn apply(
     terminal: &mut dyn Terminal,
 ) -> Result<Answer, Failure> {
     let file = read_file(&args.file, args.prune)?;
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     let ApplyPlan { report, removal, rules, changes, waves } =
         ApplyPlan::make(&conversation, &args.file, &file, args.prune, !args.yes)?;
     if changes.is_empty() {
@@ -105,7 +105,7 @@ pub(crate) fn apply(
         }
     }
     // An operator who passed the number of removals has already reviewed them.
-    let most = Some(&removal).filter(|removal| removal.is_most() && args.removes.is_none());
+    let most = Some(&removal).filter(|removal| removal.is_mass_removal() && args.removes.is_none());
     let proposal = Proposal {
         text: report.table(),
         obstacle: None,
@@ -144,7 +144,7 @@ struct ApplyPlan {
 
 impl ApplyPlan {
     fn make(
-        conversation: &Conversation,
+        conversation: &ClusterConnection,
         path: &Path,
         file: &CentreFile,
         prune: bool,
@@ -154,13 +154,13 @@ impl ApplyPlan {
         let (applies, rules) = (conversation.principal(), running.rules);
         let wanted = file.to_objects(running.now).map_err(|error| refused(path, &error))?;
         let mut wanted: Vec<_> = wanted.into_iter().map(|object| limited(rules, object)).collect();
-        islands::by_default(&mut wanted, file, &running);
+        islands::apply_island_default(&mut wanted, file, &running);
         let own = Object { kind: object::Kind::Principal, id: applies.as_str().into() };
         let named = file.principals.iter().any(|entry| entry.id.0 == *applies);
         let keeps_own = prune && !named && running.objects.contains_key(&own);
         let changes = differences(wanted, &running, prune, applies);
         let waves =
-            waves(&changes, &running, applies).map_err(|circle| in_circle(path, &circle))?;
+            waves(&changes, &running, applies).map_err(|circle| cycle_failure(path, &circle))?;
         let kept = keeps_own.then_some(own).into_iter().collect();
         let removal = Removal::of(&changes, &running, applies);
         let file = path.display().to_string();
@@ -180,7 +180,7 @@ impl ApplyPlan {
 /// Previews the effect of the changes on customers and agents. A node applies them to a copy of the
 /// state.
 fn consequences(
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     changes: &[Change],
     commands: &[(usize, Command)],
 ) -> Vec<String> {
@@ -188,7 +188,7 @@ fn consequences(
     let mut words = forecast.as_ref().map(Forecast::words).unwrap_or_default();
     // A user running `diff` may lack permission to make changes.
     let may = forecast.as_ref().and_then(Forecast::refusal) != Some("not-permitted");
-    if let Some(doubt) = uncertain(forecast.as_ref()).filter(|_| may) {
+    if let Some(doubt) = preview_caveat(forecast.as_ref()).filter(|_| may) {
         let refused = forecast.and_then(|forecast| forecast.refused()).map(|at| commands[at].0);
         words.push(match refused {
             Some(change) => format!("{}: {doubt}", changes[change].object),
@@ -220,7 +220,7 @@ fn question(report: &Report, most: Option<&Removal>) -> Ask {
             let words = removal.words();
             let question =
                 tr!("Write `{words}` to change {cluster} ({removal} GO):", words, cluster, removal);
-            Ask::Words { words, question }
+            Ask::Phrase { words, question }
         }
         None => {
             let summary = report.summary();
@@ -285,7 +285,7 @@ fn read_file(path: &Path, prune: bool) -> Result<CentreFile, Failure> {
         _ => Failure::unreadable(path, &error),
     })?;
     let file = CentreFile::parse(&text).map_err(|error| refused(path, &error))?;
-    if file.names_nothing() && (prune || file.settings.is_none()) {
+    if file.has_no_objects() && (prune || file.settings.is_none()) {
         return Err(Failure::new(
             ErrorCode::CentreRefused,
             tr!("{file} makes no contact centre", file = path.display()),
@@ -305,7 +305,7 @@ fn refused(path: &Path, error: &CentreFileError) -> Failure {
     )
 }
 
-fn in_circle(path: &Path, Circle(queues): &Circle) -> Failure {
+fn cycle_failure(path: &Path, Circle(queues): &Circle) -> Failure {
     Failure::new(
         ErrorCode::CentreRefused,
         tr!("{file} makes no contact centre", file = path.display()),

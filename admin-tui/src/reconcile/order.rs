@@ -23,7 +23,7 @@ use acd::ids::{PrincipalId, Revision};
 use super::difference::{Change, What, is_self};
 use super::object::Kind;
 use super::running::Running;
-use crate::centre_file::{next_command, queues_named, without_queues};
+use crate::centre_file::{next_command, referenced_queues, without_queue_references};
 
 /// A step of a plan.
 #[derive(Clone, Debug)]
@@ -129,11 +129,11 @@ fn queue_waves(puts: Wave, changes: &[Change], running: &Running) -> Result<Vec<
         let Some(queue) = queue_in(step.wanted.as_ref()) else { continue };
         let config = &queue.config;
         if is_new(&step) {
-            if !queues_named(config).any(|queue| new.contains(queue)) {
+            if !referenced_queues(config).any(|queue| new.contains(queue)) {
                 created.push(step);
                 continue;
             }
-            let wanted = Some(without_queues(queue.clone()).into());
+            let wanted = Some(without_queue_references(queue.clone()).into());
             created.push(Step { change: step.change, wanted });
         }
         let depth = depths.get(config.id.as_str()).copied().unwrap_or(0);
@@ -188,7 +188,7 @@ fn queue_deletions(deletions: Wave, changes: &[Change]) -> Vec<Wave> {
         let is_named = |step: &Step| {
             let others = left.iter().filter(|other| other.change != step.change);
             let id = config(step).map(|config| &config.id);
-            others.filter_map(config).any(|other| queues_named(other).any(|q| Some(q) == id))
+            others.filter_map(config).any(|other| referenced_queues(other).any(|q| Some(q) == id))
         };
         let (stay, go): (Wave, Wave) = left.iter().cloned().partition(is_named);
         if !go.is_empty() {
@@ -198,7 +198,7 @@ fn queue_deletions(deletions: Wave, changes: &[Change]) -> Vec<Wave> {
         }
         // Every remaining queue is referenced by another.
         let freed = stay.iter().filter_map(|step| {
-            let wanted = Some(without_queues(queue(step)?.clone()).into());
+            let wanted = Some(without_queue_references(queue(step)?.clone()).into());
             Some(Step { change: step.change, wanted })
         });
         waves.push(freed.collect());

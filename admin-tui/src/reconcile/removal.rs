@@ -42,7 +42,7 @@ impl Removal {
     }
 
     /// Returns whether the plan needs more than a yes to confirm.
-    pub(super) fn is_most(&self) -> bool {
+    pub(super) fn is_mass_removal(&self) -> bool {
         !self.most.is_empty()
     }
 
@@ -61,7 +61,7 @@ impl Removal {
             Some(said) if said != self.count => {
                 tr!("the plan removes {count}, not {said}", count = self.count, said)
             }
-            None if yes && self.is_most() => tr!("the plan removes {what}", what = self),
+            None if yes && self.is_mass_removal() => tr!("the plan removes {what}", what = self),
             _ => return Ok(()),
         };
         Err(Failure::new(

@@ -8,7 +8,7 @@ use super::object::{Kind, Object};
 use super::removal::Removal;
 use super::send;
 use crate::cli::{Outcome, OutcomeError};
-use crate::output::{Freshness, Printed, plain};
+use crate::output::{Freshness, Printable, plain};
 
 /// Width of the outcome column.
 const OUTCOME_WIDTH: usize = 12;
@@ -20,7 +20,7 @@ pub(super) struct Report {
     file: String,
     summary: Summary,
     /// Sorted by object.
-    changes: Vec<Row>,
+    changes: Vec<ChangeRow>,
     /// Human-readable effects of the plan on customers and agents.
     consequences: Vec<String>,
     /// Objects that `--prune` does not remove.
@@ -44,7 +44,7 @@ struct Summary {
 }
 
 #[derive(Debug, Serialize)]
-struct Row {
+struct ChangeRow {
     kind: Kind,
     id: String,
     /// One of `added`, `changed`, `renewed` or `removed`.
@@ -75,7 +75,7 @@ impl Report {
                 What::Removed => &mut summary.removed,
             } += 1;
         }
-        let row = |change: &Change| Row {
+        let row = |change: &Change| ChangeRow {
             kind: change.object.kind,
             id: change.object.id.clone(),
             change: change.what,
@@ -93,7 +93,7 @@ impl Report {
                 send::Outcome::Done { request, revision } => Outcome::done(*request, *revision),
                 send::Outcome::Begun { request } => Outcome::begun(*request),
                 send::Outcome::Failed { request, error, .. } => Outcome::failed(*request, error),
-                send::Outcome::NotTried => Outcome::not_tried(),
+                send::Outcome::Skipped => Outcome::skipped(),
             };
             match row.outcome.is_done() {
                 true => self.summary.done += 1,
@@ -126,7 +126,7 @@ impl Report {
     }
 }
 
-impl Row {
+impl ChangeRow {
     /// Returns the human-readable outcome, in upper case if it needs attention.
     fn outcome(&self) -> String {
         match self.outcome.as_str() {
@@ -166,7 +166,7 @@ impl Row {
     }
 }
 
-impl Printed for Report {
+impl Printable for Report {
     fn table(&self) -> String {
         let mut text = String::new();
         let planned = self.changes.iter().all(|row| row.outcome.as_str() == "planned");

@@ -22,7 +22,7 @@ use crate::failure::{ErrorCode, Failure};
 const IN_FLIGHT: usize = 32;
 
 /// Maximum retries of a command whose object's revision advanced between the read and the command.
-pub(super) const REPEATS_MAX: usize = 3;
+pub(super) const RETRIES_MAX: usize = 3;
 
 #[derive(Debug)]
 pub(super) enum Outcome {
@@ -48,7 +48,7 @@ pub(super) enum Outcome {
         begun: bool,
     },
     /// The change was not attempted.
-    NotTried,
+    Skipped,
 }
 
 /// Rejects a plan that a cluster below feature level 5 would stop half way. Such a cluster accepts a limited number of
@@ -87,7 +87,7 @@ pub(super) async fn send(
     let revisions = changes.iter().map(|change| change.revision).collect();
     let objects = changes.iter().map(|change| change.before.clone()).collect();
     let mut sender = Sender { client, changes, reason, rules, revisions, objects };
-    let mut outcomes: Vec<Outcome> = changes.iter().map(|_| Outcome::NotTried).collect();
+    let mut outcomes: Vec<Outcome> = changes.iter().map(|_| Outcome::Skipped).collect();
     let mut done = 0;
     for steps in waves.iter().flat_map(|wave| wave.chunks(IN_FLIGHT)) {
         // Older clusters need several commands per object. Send them one at a time, so that a later
@@ -166,7 +166,7 @@ impl Sender<'_> {
     async fn send(&mut self, steps: &[&Step]) -> Vec<Sent> {
         let mut sent = self.send_once(steps.iter().copied()).await;
         let mut stale: Vec<usize> = (0..steps.len()).collect();
-        for _ in 0..REPEATS_MAX {
+        for _ in 0..RETRIES_MAX {
             stale.retain(|at| is_stale(&sent[*at]));
             if stale.is_empty() {
                 break;
@@ -195,8 +195,9 @@ impl Sender<'_> {
     /// command.
     async fn send_once<'s>(&self, steps: impl Iterator<Item = &'s Step>) -> Vec<Sent> {
         let commands: Vec<_> = steps.filter_map(|step| Some(self.next(step)?.0)).collect();
-        let sent =
-            commands.iter().map(|command| Sent::one_of_many(&self.client, command, self.reason));
+        let sent = commands
+            .iter()
+            .map(|command| Sent::send_concurrent(&self.client, command, self.reason));
         join_all(sent).await
     }
 }

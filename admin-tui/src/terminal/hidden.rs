@@ -13,16 +13,16 @@ use signal_hook::low_level::emulate_default_handler;
 use super::ANSWER_BYTES_MAX;
 
 /// The terminal modes saved while echo is off. `None` while echo is on.
-static SHOWN: Mutex<Option<Termios>> = Mutex::new(None);
+static SAVED_MODES: Mutex<Option<Termios>> = Mutex::new(None);
 
 fn shown() -> MutexGuard<'static, Option<Termios>> {
-    SHOWN.lock().unwrap_or_else(PoisonError::into_inner)
+    SAVED_MODES.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// Guard that disables echo and restores it on drop, since the shell inherits the terminal modes.
-pub(super) struct Hidden;
+pub(super) struct EchoGuard;
 
-impl Hidden {
+impl EchoGuard {
     pub(super) fn take() -> io::Result<Self> {
         watch_signals()?;
         let input = io::stdin();
@@ -42,13 +42,13 @@ impl Hidden {
     }
 }
 
-impl Drop for Hidden {
+impl Drop for EchoGuard {
     fn drop(&mut self) {
-        show_again(&mut shown());
+        restore_echo(&mut shown());
     }
 }
 
-fn show_again(shown: &mut Option<Termios>) {
+fn restore_echo(shown: &mut Option<Termios>) {
     if let Some(before) = shown.take() {
         // Fails only if the terminal is gone.
         _ = termios::tcsetattr(io::stdin(), OptionalActions::Flush, &before);
@@ -60,15 +60,15 @@ fn show_again(shown: &mut Option<Termios>) {
 /// They stay installed from the first prompt on; nothing that runs after such a prompt handles
 /// these signals itself.
 fn watch_signals() -> io::Result<()> {
-    static ARE_WATCHED: Mutex<bool> = Mutex::new(false);
-    let mut are_watched = ARE_WATCHED.lock().unwrap_or_else(PoisonError::into_inner);
+    static HANDLERS_INSTALLED: Mutex<bool> = Mutex::new(false);
+    let mut are_watched = HANDLERS_INSTALLED.lock().unwrap_or_else(PoisonError::into_inner);
     if !*are_watched {
         let mut signals = Signals::new([SIGHUP, SIGINT, SIGQUIT, SIGTERM])?;
         thread::Builder::new().name("signals".to_owned()).spawn(move || {
             for signal in signals.forever() {
                 // Hold the lock until exit, so that echo cannot be disabled again.
                 let mut shown = shown();
-                show_again(&mut shown);
+                restore_echo(&mut shown);
                 _ = emulate_default_handler(signal);
             }
         })?;

@@ -52,7 +52,7 @@ fn records_of(
         }
     };
     while store.forget(whom, || unrecorded.clone()).is_ok_and(|is_more| is_more) {}
-    let (covered_to, has_erased) = (store.covered_to(), store.has_forgotten(whom));
+    let (covered_to, has_erased) = (store.covered_to(), store.is_erasure_complete(whom));
     let mut found = FinalRecords { covered_to, has_erased, ..Default::default() };
     let segments = store.segments();
     found.missing = store.missing();

@@ -87,7 +87,7 @@ impl Observer for Records {
     }
 
     #[cfg(any(debug_assertions, feature = "mutations"))]
-    fn wrong_voters(&self) -> Option<node::replica::WrongVoters> {
+    fn wrong_voters(&self) -> Option<node::replica::VoterMutation> {
         self.mutation.and_then(|(mutation, _)| mutation.of_voters())
     }
 }

@@ -15,7 +15,7 @@ use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
-use node::seams::{Disk, DiskFile, Room};
+use node::seams::{Disk, DiskFile, DiskSpace};
 use rand::RngExt;
 use rand::rngs::SmallRng;
 
@@ -25,7 +25,7 @@ use super::{Crash, Host, Life, World, lock};
 pub const FSYNC: Range<Duration> = Duration::from_micros(150)..Duration::from_micros(600);
 
 /// Space reported by every disk: 1 TiB, half of it free.
-const ROOM: Room = Room { free: 1 << 39, size: 1 << 40 };
+const ROOM: DiskSpace = DiskSpace { free: 1 << 39, size: 1 << 40 };
 
 /// A host's data directory. Cheap to clone, and outlives the host's crashes.
 #[derive(Clone)]
@@ -392,7 +392,7 @@ impl Disk for SimDisk {
     }
 
     /// Returns a constant, since nodes only report this value.
-    fn room(&self) -> io::Result<Room> {
+    fn room(&self) -> io::Result<DiskSpace> {
         Ok(ROOM)
     }
 }

@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex};
 use node::replica::Observer;
 use node::storage::StorageError;
 use node::storage::records::{MemoryIndex, RecordStore};
-use node::{IslandFolder, IslandFolders};
+use node::{IslandDir, IslandDirs};
 
 use super::{Host, SimDisk, SimLog, World, lock};
 
@@ -38,22 +38,22 @@ impl SimIslands {
         Self { world: world.clone(), host, observer, folders: Mutex::default() }
     }
 
-    fn opened(&self, folder: Folder) -> Result<IslandFolder<SimLog>, StorageError> {
+    fn opened(&self, folder: Folder) -> Result<IslandDir<SimLog>, StorageError> {
         let Folder { disk, log } = folder;
         let disk = Arc::new(disk);
         let records = RecordStore::open(disk.clone(), Box::new(MemoryIndex::default()))?;
-        Ok(IslandFolder { disk, log, records, observer: Some(self.observer.clone()) })
+        Ok(IslandDir { disk, log, records, observer: Some(self.observer.clone()) })
     }
 }
 
-impl IslandFolders<SimLog> for SimIslands {
+impl IslandDirs<SimLog> for SimIslands {
     fn epochs(&self) -> Result<Vec<u64>, StorageError> {
         let mut folders = lock(&self.folders);
         folders.new = None;
         Ok(folders.named.keys().copied().collect())
     }
 
-    fn make(&self) -> Result<IslandFolder<SimLog>, StorageError> {
+    fn make(&self) -> Result<IslandDir<SimLog>, StorageError> {
         let disk = SimDisk::new(&self.world, self.host);
         let new = Folder { disk, log: SimLog::new(&self.world, self.host) };
         lock(&self.folders).new = Some(new.clone());
@@ -67,7 +67,7 @@ impl IslandFolders<SimLog> for SimIslands {
         Ok(())
     }
 
-    fn open(&self, epoch: u64) -> Result<IslandFolder<SimLog>, StorageError> {
+    fn open(&self, epoch: u64) -> Result<IslandDir<SimLog>, StorageError> {
         let folder = lock(&self.folders).named[&epoch].clone();
         self.opened(folder)
     }

@@ -4,7 +4,7 @@
 use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 
-use node::identity::{Authority, Identity, IdentityError, Keeper};
+use node::identity::{Authority, Identity, IdentityError, SecretStore};
 
 /// Stores the CA key, if the node has it.
 #[derive(Default)]
@@ -12,7 +12,7 @@ pub struct SimKeeper {
     authority: Mutex<Option<String>>,
 }
 
-impl Keeper for SimKeeper {
+impl SecretStore for SimKeeper {
     fn authority(&self) -> Result<Option<Authority>, IdentityError> {
         let kept = self.authority.lock().unwrap_or_else(PoisonError::into_inner);
         let read = |pem: &String| Authority::from_pem(Path::new("memory"), pem.as_bytes());

@@ -7,7 +7,7 @@ use std::time::Instant;
 
 use acd::time::LogTime;
 use node::seams::RealDisk;
-use node::storage::records::{By, PAGE_MAX, Query, RecordStore, SORTED_FOLDER, SortedIndex};
+use node::storage::records::{By, PAGE_MAX, Query, RecordStore, SORTED_INDEX_DIR, SortedIndex};
 use test_support::Turn;
 
 use crate::client::Clients;
@@ -162,7 +162,7 @@ async fn damaged_data_is_rejected_or_repaired() {
         let segment = files(&node.fresh().join("records"), ".seg").remove(0);
         flip(&segment, per_mille);
         // Without its index, the node reads every segment.
-        fs::remove_dir_all(node.cluster.data(1).join(SORTED_FOLDER)).expect("an index");
+        fs::remove_dir_all(node.cluster.data(1).join(SORTED_INDEX_DIR)).expect("an index");
         let words = format!(
             "{} is damaged",
             segment.strip_prefix(node.cluster.data(1)).expect("in it").display()
@@ -172,7 +172,7 @@ async fn damaged_data_is_rejected_or_repaired() {
 
     // The record index is rebuilt.
     for per_mille in [0, 500, 1_000] {
-        let index = files(&node.fresh().join(SORTED_FOLDER), ".index").remove(0);
+        let index = files(&node.fresh().join(SORTED_INDEX_DIR), ".index").remove(0);
         flip(&index, per_mille);
         node.must_run("the node runs").await;
         let (found, there) = records(&node.cluster.data(1));
@@ -197,7 +197,7 @@ fn a_wrong_folder_is_refused_with_what_to_do(node: &Node) {
 
     // A wiped disk with every file from `found` restored except `founding.toml`.
     let data = node.fresh();
-    for folder in ["log", "snapshots", "records", SORTED_FOLDER] {
+    for folder in ["log", "snapshots", "records", SORTED_INDEX_DIR] {
         fs::remove_dir_all(data.join(folder)).expect("a folder");
     }
     for file in ["marker", "log-mark"] {

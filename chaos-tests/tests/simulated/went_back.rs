@@ -12,7 +12,7 @@ use chaos_tests::sim::faults::Subject;
 use chaos_tests::sim::log::LogCopy;
 use chaos_tests::sim::{Host, Network, NodeRuntime, World, run};
 use node::config::Profile;
-use node::peers::WentBack;
+use node::peers::RollbackState;
 use node::raft::stored::{log_id_to_stored, vote_to_stored};
 use node::raft::{LeaderId, LogId, Vote};
 use node::submit::Answer;
@@ -67,7 +67,9 @@ fn rolled_back_node_rejects_candidate_missing_its_entries() {
         log.put_back(older.0);
         disk.put_back(older.1);
         Subject::start(&*cluster, back).await;
-        let notices = || cluster.node(back).unwrap().vitals().went_back == Some(WentBack::Lacks);
+        let notices = || {
+            cluster.node(back).unwrap().vitals().went_back == Some(RollbackState::MissingEntries)
+        };
         until(&world, "the node notices it", notices).await;
         world.crash(leader);
         assert!(entry(back).is_none(), "it must not have caught up yet");
@@ -80,7 +82,7 @@ fn rolled_back_node_rejects_candidate_missing_its_entries() {
         let have_it = || cluster.nodes().into_iter().all(|node| entry(node) == acknowledged);
         until(&world, "all have the entry", have_it).await;
         let caught_up =
-            || cluster.node(back).unwrap().vitals().went_back == Some(WentBack::CaughtUp);
+            || cluster.node(back).unwrap().vitals().went_back == Some(RollbackState::CaughtUp);
         until(&world, "the node says so", caught_up).await;
     });
 }
@@ -232,7 +234,7 @@ fn leader_detects_rollback_of_node_that_skipped_check() {
             assert_eq!((went_back(), entry(&cluster, back, index)), (None, None));
 
             network.heal_partition(&apart);
-            until(&world, "it is told", || went_back() == Some(WentBack::CaughtUp)).await;
+            until(&world, "it is told", || went_back() == Some(RollbackState::CaughtUp)).await;
             let id = format!("disk-went-back:{back}");
             until(&world, "an alarm stands", || {
                 let node = cluster.node(other).unwrap();
@@ -312,7 +314,9 @@ fn rolled_back_sole_voter_does_not_overwrite_learners_entries() {
 
         world.crash(Host::Node(voter));
         older.start(&cluster, voter).await;
-        let notices = || cluster.node(voter).unwrap().vitals().went_back == Some(WentBack::Lacks);
+        let notices = || {
+            cluster.node(voter).unwrap().vitals().went_back == Some(RollbackState::MissingEntries)
+        };
         until(&world, "the voter notices it", notices).await;
         NodeRuntime::sleep(Duration::from_secs(20)).await;
         assert_eq!(cluster.leader(), None);
@@ -346,7 +350,9 @@ fn rolled_back_node_waits_only_for_acknowledged_entries() {
         let end = |node| cluster.log(node).durable_state().0;
         until(&world, "only the leader has it", || end(leads) > end(other)).await;
         older.start(&cluster, back).await;
-        let notices = || cluster.node(back).unwrap().vitals().went_back == Some(WentBack::Lacks);
+        let notices = || {
+            cluster.node(back).unwrap().vitals().went_back == Some(RollbackState::MissingEntries)
+        };
         until(&world, "the node notices it", notices).await;
         world.crash(Host::Node(leads));
         assert!(entry(&cluster, back, index).is_none(), "it must not have caught up yet");

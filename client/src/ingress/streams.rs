@@ -63,11 +63,11 @@ pub(super) struct Opening {
 
 /// Opens a stream at a node.
 pub(super) async fn open(channel: Channel, attach: Attach) -> Result<Opened, String> {
-    let opened = timeout(OPEN_TIMEOUT, attached_at(channel, attach)).await;
+    let opened = timeout(OPEN_TIMEOUT, open_and_attach(channel, attach)).await;
     opened.unwrap_or_else(|_| Err("it took too long".to_owned()))
 }
 
-async fn attached_at(channel: Channel, attach: Attach) -> Result<Opened, String> {
+async fn open_and_attach(channel: Channel, attach: Attach) -> Result<Opened, String> {
     let named = attach.held.iter().map(|held| held.contact.clone()).collect();
     let first = api::IngressRequest { tag: 0, request: Some(Request::Attach(attach)), age_ms: 0 };
     let (requests, waiting) = mpsc::channel(REQUESTS_WAITING_MAX);
@@ -81,11 +81,11 @@ async fn attached_at(channel: Channel, attach: Attach) -> Result<Opened, String>
     let events = client.attach(sent).await.map_err(|status| words(&status))?;
     let mut events = events.into_inner();
     let first = events.message().await.map_err(|status| words(&status))?;
-    let first = attached(first.ok_or("it closed the stream at once")?)?;
+    let first = parse_first_event(first.ok_or("it closed the stream at once")?)?;
     Ok(Opened { requests, events, first, named })
 }
 
-fn attached(first: api::IngressEvent) -> Result<First, String> {
+fn parse_first_event(first: api::IngressEvent) -> Result<First, String> {
     let Some(Event::Attached(Attached { verdicts, epoch })) = first.event else {
         return Err("its first word was something else".to_owned());
     };

@@ -23,24 +23,24 @@ use proto::api::v1::island_status::State;
 
 /// A node that saw a leader with a quorum this recently may still have one. This is also the
 /// minimum wait before an island starts.
-pub(super) const HEARD_MS: u64 = 3_000;
+pub(super) const QUORUM_RECENT_MS: u64 = 3_000;
 /// A node that started this recently may not have opened its island yet.
-const OPENED_MS: u64 = 3_000;
+const ISLAND_OPEN_GRACE_MS: u64 = 3_000;
 /// If an island has not started this long after it was due, stop waiting for it.
-const BEGUN_MS: u64 = 15_000;
+const ISLAND_START_TIMEOUT_MS: u64 = 15_000;
 /// A node that is unreachable for this long is not merely restarting, so its island is abandoned.
-const GONE_MS: u64 = 20_000;
+const NODE_GONE_TIMEOUT_MS: u64 = 20_000;
 /// An ended island is also abandoned if it is not fully merged within this time, because its
 /// callers are unserved meanwhile.
-const GIVEN_BACK_MS: u64 = 60_000;
+const MERGE_TIMEOUT_MS: u64 = 60_000;
 /// Backlog of finished items above which an island keeps serving while it is being merged.
 ///
 /// An ended island's callers are unserved until the merge completes, and merging handles only a few
 /// hundred calls per second between distant sites.
-const MUCH: u32 = 2_000;
+const MERGE_BACKLOG_THRESHOLD: u32 = 2_000;
 /// Maximum time for which an island keeps serving after its site is back. Its node would end it
 /// soon afterwards anyway.
-const SERVES_ON_MS: u64 = 120_000;
+const EXTENDED_SERVICE_MS_MAX: u64 = 120_000;
 
 /// The side that an ingress works with.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -129,18 +129,18 @@ impl SeenNode {
 
     /// Returns whether the node's island keeps serving although the site is back, because much of
     /// its finished work is not merged yet.
-    fn serves_on(&self) -> bool {
+    fn is_serving_during_merge(&self) -> bool {
         let island = self.says.island.as_ref().filter(|island| island.state() == State::Serves);
         let over = island.map_or(0, |island| island.to_give_back.saturating_sub(island.contacts));
-        over > MUCH && self.back_ms < SERVES_ON_MS
+        over > MERGE_BACKLOG_THRESHOLD && self.back_ms < EXTENDED_SERVICE_MS_MAX
     }
 
     /// Returns whether this node knows that the island with `epoch` is fully merged.
-    fn knows_whole(&self, epoch: u64) -> bool {
+    fn is_fully_merged(&self, epoch: u64) -> bool {
         let whole = self.says.given_back.iter().filter(|back| back.whole);
         let mut whole = whole.filter_map(|back| back.island.as_ref());
         whole.any(|island| island.epoch == epoch)
-            || island_that(&self.says, State::GivenBack) == Some(epoch)
+            || island_epoch_in_state(&self.says, State::GivenBack) == Some(epoch)
     }
 
     /// Returns the node's island, if it is serving or being merged.
@@ -151,7 +151,7 @@ impl SeenNode {
     }
 
     /// Returns the start time of the latest fully merged island of `site` that this node knows of.
-    fn last_whole_ms(&self, site: &str) -> Option<u64> {
+    fn last_merged_start_ms(&self, site: &str) -> Option<u64> {
         let whole = self.says.given_back.iter().filter(|back| back.whole);
         let whole = whole.filter_map(|back| back.island.as_ref());
         whole.filter(|island| island.site == site).map(|island| island.began_ms).max()
@@ -160,11 +160,11 @@ impl SeenNode {
 
 /// Returns whether a node's site is back in the cluster.
 pub(super) fn is_back(says: &api::GetIslandResponse) -> bool {
-    says.in_service && says.heard_ms.is_some_and(|ago| ago <= HEARD_MS)
+    says.in_service && says.heard_ms.is_some_and(|ago| ago <= QUORUM_RECENT_MS)
 }
 
 /// Returns the epoch of a node's island if the island is in state `is`.
-pub(super) fn island_that(says: &api::GetIslandResponse, is: State) -> Option<u64> {
+pub(super) fn island_epoch_in_state(says: &api::GetIslandResponse, is: State) -> Option<u64> {
     let island = says.island.as_ref().filter(|island| island.state() == is)?;
     Some(island.island.as_ref()?.epoch)
 }
@@ -172,8 +172,8 @@ pub(super) fn island_that(says: &api::GetIslandResponse, is: State) -> Option<u6
 /// Decides which side an ingress should work with next.
 pub fn decide(now: &Seen, side: &Side) -> Decision {
     match side {
-        Side::Cluster => now.at_cluster(),
-        Side::Island { epoch, address, .. } => now.at_island(*epoch, address),
+        Side::Cluster => now.decide_at_cluster(),
+        Side::Island { epoch, address, .. } => now.decide_at_island(*epoch, address),
     }
 }
 
@@ -207,7 +207,7 @@ impl Seen {
     fn go(&self, may_be_over: bool) -> Option<Decision> {
         let islands = self.here().filter(|node| !self.is_out_of_date(node)).filter_map(|node| {
             let (island, serves) =
-                (node.island()?, island_that(&node.says, State::Serves).is_some());
+                (node.island()?, island_epoch_in_state(&node.says, State::Serves).is_some());
             let is_own = island.has(&self.front_end);
             let rank = (is_own, is_own || serves, island.began);
             (serves || may_be_over).then_some((rank, island.epoch, node))
@@ -223,8 +223,8 @@ impl Seen {
     }
 
     /// Returns whether the ingress or any node has recently seen a quorum.
-    fn hears_majority(&self) -> bool {
-        self.heard_ms().is_some_and(|ago| ago <= HEARD_MS)
+    fn has_recent_quorum(&self) -> bool {
+        self.heard_ms().is_some_and(|ago| ago <= QUORUM_RECENT_MS)
     }
 
     /// Returns how long no quorum has been seen, or `None` if no node responds. A node that has
@@ -239,46 +239,49 @@ impl Seen {
         let unheard_ms = self.unheard_ms().unwrap_or_default();
         let mut begins_after_ms = self.here().filter_map(SeenNode::begins_after_ms);
         self.has_callers
-            && !self.hears_majority()
-            && begins_after_ms.any(|after_ms| unheard_ms <= after_ms.saturating_add(BEGUN_MS))
+            && !self.has_recent_quorum()
+            && begins_after_ms
+                .any(|after_ms| unheard_ms <= after_ms.saturating_add(ISLAND_START_TIMEOUT_MS))
     }
 
-    fn at_cluster(&self) -> Decision {
+    fn decide_at_cluster(&self) -> Decision {
         if self.awaits_city {
             return Decision::Stay;
         }
         // End an island whose ingresses are gone.
         let mut back = self.here().filter(|node| is_back(&node.says));
-        let left = back.find_map(|node| Some((island_that(&node.says, State::Serves)?, node)));
+        let left =
+            back.find_map(|node| Some((island_epoch_in_state(&node.says, State::Serves)?, node)));
         let end = left.map(|(epoch, node)| Decision::End(epoch, node.address.clone()));
-        let go = self.go(self.is_new).filter(|_| self.is_new || !self.hears_majority());
+        let go = self.go(self.is_new).filter(|_| self.is_new || !self.has_recent_quorum());
         go.or(end).unwrap_or_else(|| self.begin(self.here()))
     }
 
-    fn at_island(&self, epoch: u64, address: &str) -> Decision {
-        if self.there().any(|node| node.knows_whole(epoch)) {
+    fn decide_at_island(&self, epoch: u64, address: &str) -> Decision {
+        if self.there().any(|node| node.is_fully_merged(epoch)) {
             return Decision::Leave;
         }
         let Some(node) = self.nodes.iter().find(|node| node.address == address) else {
             return Decision::Leave;
         };
         if node.silent_ms > 0 {
-            return match node.silent_ms > GONE_MS {
+            return match node.silent_ms > NODE_GONE_TIMEOUT_MS {
                 false => Decision::Stay,
-                true if self.hears_majority() => Decision::Leave,
+                true if self.has_recent_quorum() => Decision::Leave,
                 // Another local node may be able to serve the callers.
-                true => self.at_cluster(),
+                true => self.decide_at_cluster(),
             };
         }
-        let [serves, ended] = [State::Serves, State::Ended].map(|is| island_that(&node.says, is));
+        let [serves, ended] =
+            [State::Serves, State::Ended].map(|is| island_epoch_in_state(&node.says, is));
         match (serves == Some(epoch), ended == Some(epoch)) {
-            (false, false) if node.answers_for_ms < OPENED_MS => Decision::Stay,
+            (false, false) if node.answers_for_ms < ISLAND_OPEN_GRACE_MS => Decision::Stay,
             (false, false) => {
                 let next = serves.map(|next| Decision::Go(next, address.to_owned()));
                 next.or_else(|| self.go(false)).unwrap_or(Decision::Leave)
             }
-            _ if node.gives_back_ms > GIVEN_BACK_MS => Decision::Leave,
-            _ if is_back(&node.says) && !node.serves_on() => {
+            _ if node.gives_back_ms > MERGE_TIMEOUT_MS => Decision::Leave,
+            _ if is_back(&node.says) && !node.is_serving_during_merge() => {
                 Decision::End(epoch, address.to_owned())
             }
             (true, _) => Decision::Stay,
@@ -293,14 +296,18 @@ impl Seen {
     /// Nodes that missed the last merge rank last, because they do not know its conversations.
     /// Nodes with an out-of-date island rank just above them.
     fn begin<'a>(&self, nodes: impl Iterator<Item = &'a SeenNode>) -> Decision {
-        let Some(unheard_ms) = self.unheard_ms().filter(|ago| *ago > HEARD_MS) else {
+        let Some(unheard_ms) = self.unheard_ms().filter(|ago| *ago > QUORUM_RECENT_MS) else {
             return Decision::Stay;
         };
         let is_time = |node: &&SeenNode| {
             node.begins_after_ms().is_some_and(|after_ms| after_ms <= unheard_ms)
         };
         let order = |node: &&SeenNode| {
-            (Reverse(node.last_whole_ms(&self.site)), self.is_out_of_date(node), node.says.node)
+            (
+                Reverse(node.last_merged_start_ms(&self.site)),
+                self.is_out_of_date(node),
+                node.says.node,
+            )
         };
         let first = nodes.filter(is_time).min_by_key(order);
         match first.filter(|_| self.has_callers) {

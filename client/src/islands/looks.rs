@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use proto::api::v1 as api;
 use proto::api::v1::island_status::State;
 
-use super::decision::{Seen, SeenNode, is_back, island_that};
+use super::decision::{Seen, SeenNode, is_back, island_epoch_in_state};
 
 /// An ingress that started this recently may have found calls that belong to an island.
-const NEW_MS: u64 = 5_000;
+const INGRESS_STARTUP_MS: u64 = 5_000;
 /// How long a new ingress waits for its local nodes, which may have started at the same time.
-const CITY_MS: u64 = 3_000;
+const LOCAL_NODES_WAIT_MS: u64 = 3_000;
 
 /// Accumulates successive polls of the nodes into the input of [`decide`](super::decide).
 #[derive(Debug)]
@@ -24,13 +24,13 @@ pub struct Looks {
     /// The endpoints of the local nodes. Empty if unknown.
     city: Vec<String>,
     /// Keyed by endpoint.
-    nodes: BTreeMap<String, Known>,
+    nodes: BTreeMap<String, NodeObservation>,
 }
 
 /// A node's last response and its time, with the times since which the node has been responding,
 /// its site has been back, and its ended island has been able to merge.
 #[derive(Debug)]
-struct Known {
+struct NodeObservation {
     says: api::GetIslandResponse,
     at_ms: u64,
     since_ms: u64,
@@ -53,7 +53,7 @@ impl Looks {
     }
 
     /// Returns whether all local nodes have responded, so that any local island is known.
-    fn knows_city(&self) -> bool {
+    fn has_all_local_responses(&self) -> bool {
         self.nodes.values().any(|known| known.says.site == self.site)
             && self.city.iter().all(|endpoint| self.nodes.contains_key(endpoint))
     }
@@ -61,7 +61,7 @@ impl Looks {
     /// Returns whether the ingress is still waiting for a local node.
     fn awaits_city(&self) -> bool {
         let waited_ms = self.last_ms.zip(self.first_ms).map_or(0, |(last, first)| last - first);
-        !self.knows_city() && waited_ms < CITY_MS
+        !self.has_all_local_responses() && waited_ms < LOCAL_NODES_WAIT_MS
     }
 
     /// Returns whether no further response from the `nodes` nodes could reveal where existing calls
@@ -84,17 +84,24 @@ impl Looks {
     ) -> Seen {
         let (first_ms, last_ms) =
             (*self.first_ms.get_or_insert(now_ms), self.last_ms.replace(now_ms));
-        let is_new = !self.knows_city() && now_ms.saturating_sub(first_ms) <= NEW_MS;
+        let is_new = !self.has_all_local_responses()
+            && now_ms.saturating_sub(first_ms) <= INGRESS_STARTUP_MS;
         for (address, says) in answers {
             let before = self.nodes.get(&address).filter(|known| Some(known.at_ms) == last_ms);
             let since_ms = before.map_or(now_ms, |known| known.since_ms);
             let since = |is_so: bool, before: Option<u64>| is_so.then(|| before.unwrap_or(now_ms));
             let is_back = is_back(&says);
             let back_since_ms = since(is_back, before.and_then(|known| known.back_since_ms));
-            let gives_back = is_back && island_that(&says, State::Ended).is_some();
+            let gives_back = is_back && island_epoch_in_state(&says, State::Ended).is_some();
             let gives_back_since_ms =
                 since(gives_back, before.and_then(|known| known.gives_back_since_ms));
-            let known = Known { says, at_ms: now_ms, since_ms, back_since_ms, gives_back_since_ms };
+            let known = NodeObservation {
+                says,
+                at_ms: now_ms,
+                since_ms,
+                back_since_ms,
+                gives_back_since_ms,
+            };
             self.nodes.insert(address, known);
         }
         let nodes = self.nodes.iter().map(|(address, known)| SeenNode {

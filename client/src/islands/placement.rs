@@ -5,11 +5,11 @@
 
 use std::collections::BTreeMap;
 
-use super::decision::{HEARD_MS, Seen, SeenNode};
+use super::decision::{QUORUM_RECENT_MS, Seen, SeenNode};
 
 /// How long a node must lack a quorum that another node has before it counts as stalled. After an election, nodes confirm
 /// the quorum a few seconds apart, and closing a session withdraws its offers.
-const STALLED_AFTER_MS: u64 = 3_000;
+const STALL_THRESHOLD_MS: u64 = 3_000;
 
 /// How sessions and streams should treat one node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -63,7 +63,7 @@ impl PlacementTracker {
 
         let is_stalled = |node: &SeenNode| {
             let since_ms = self.lagging_since_ms.get(&node.address);
-            since_ms.is_some_and(|since_ms| now_ms.saturating_sub(*since_ms) >= STALLED_AFTER_MS)
+            since_ms.is_some_and(|since_ms| now_ms.saturating_sub(*since_ms) >= STALL_THRESHOLD_MS)
         };
         let is_local = |node: &SeenNode| node.says.site == seen.site;
         // Sessions never leave a working local node, as that would bypass a drain or the hold of a returning site.
@@ -92,7 +92,7 @@ impl PlacementTracker {
 }
 
 fn has_quorum(node: &SeenNode) -> bool {
-    node.heard_ms().is_some_and(|age_ms| age_ms <= HEARD_MS)
+    node.heard_ms().is_some_and(|age_ms| age_ms <= QUORUM_RECENT_MS)
 }
 
 fn accepts_sessions(node: &SeenNode) -> bool {

@@ -24,27 +24,29 @@ use super::{BoxError, THIS_MACHINE, Visit};
 use crate::{Client, ClientError, Identity};
 
 /// Timeout for the local node when ending a session.
-const HERE_WITHIN: Duration = Duration::from_secs(1);
+const LOCAL_NODE_TIMEOUT: Duration = Duration::from_secs(1);
 /// Timeout for the other nodes. Longer because the list includes the local node and may include
 /// others at its site.
-const OTHERS_WITHIN: Duration = Duration::from_secs(8);
+const REMOTE_NODES_TIMEOUT: Duration = Duration::from_secs(8);
 
 impl Visit {
     /// Ends the session through another known node if the local node does not respond.
-    pub(super) fn leave_elsewhere(&self) {
+    pub(super) fn end_session_remotely(&self) {
         let identity = Identity::of_visit(self.clone());
         let others = identity.known();
         if others.is_empty() {
             return;
         }
         let leave = async {
-            let here = Client::only_at(&identity, &[THIS_MACHINE.to_owned()], HERE_WITHIN)?;
+            let here = Client::only_at(&identity, &[THIS_MACHINE.to_owned()], LOCAL_NODE_TIMEOUT)?;
             let answer = here.ask(api::GetClusterRequest::default()).await;
             if let Err(ClientError::Unavailable { .. }) = answer {
                 let sign_out = |channel| async {
                     SignInClient::new(channel).sign_out(api::SignOutRequest {}).await
                 };
-                Client::only_at(&identity, &others, OTHERS_WITHIN)?.command(sign_out).await?;
+                Client::only_at(&identity, &others, REMOTE_NODES_TIMEOUT)?
+                    .command(sign_out)
+                    .await?;
             }
             Ok::<_, BoxError>(())
         };
@@ -99,7 +101,7 @@ impl Service<Uri> for Elsewhere {
         Box::pin(async move {
             let stream = TcpStream::connect(address).await?;
             stream.set_nodelay(true)?;
-            visit.greet(tls.connect(name, stream).await?).await
+            visit.authenticate_connection(tls.connect(name, stream).await?).await
         })
     }
 }

@@ -175,14 +175,14 @@ pub fn phone_of(channel: &str) -> Option<&str> {
 
 /// Returns whether the channel connects an agent to a customer.
 pub fn is_customers(line: &Channel) -> bool {
-    line.variable("QC_TOKEN").is_some() && !is_listeners(line)
+    line.variable("QC_TOKEN").is_some() && !is_monitor_channel(line)
 }
 
 /// The `QC_TOKEN` value of a channel on which another site rings a monitoring supervisor.
 pub const LISTENER: &str = "listener";
 
 /// Returns whether another site is ringing a monitoring supervisor on this channel.
-pub fn is_listeners(line: &Channel) -> bool {
+pub fn is_monitor_channel(line: &Channel) -> bool {
     line.variable("QC_TOKEN") == Some(LISTENER)
 }
 
@@ -360,7 +360,7 @@ mod tests {
         assert!(!is_customers(&line("QC_CONTACT")));
         let listens =
             Channel { channelvars: [("QC_TOKEN".into(), LISTENER.into())].into(), ..line("") };
-        assert!(is_listeners(&listens) && !is_customers(&listens));
+        assert!(is_monitor_channel(&listens) && !is_customers(&listens));
     }
 
     #[test]

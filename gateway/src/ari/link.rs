@@ -50,7 +50,7 @@ const REST_MAX: Duration = Duration::from_secs(2);
 const MESSAGE_BYTES_MAX: usize = 256 << 20;
 /// Capacity of the connector's event queue. When it is full, the link stops reading, applying
 /// backpressure to Asterisk.
-const HEARD_WAITING_MAX: usize = 16_384;
+const EVENT_QUEUE_MAX: usize = 16_384;
 
 /// Asterisk's address and credentials.
 #[derive(Clone, PartialEq, Eq)]
@@ -122,7 +122,7 @@ impl Link {
 
     fn open_with(login: Login, patience: Patience) -> Self {
         let (asks, asked) = mpsc::unbounded_channel();
-        let (hears, heard) = mpsc::channel(HEARD_WAITING_MAX);
+        let (hears, heard) = mpsc::channel(EVENT_QUEUE_MAX);
         tokio::spawn(serve(login, patience, asked, hears));
         Self { asks, heard, last: 0 }
     }
@@ -136,7 +136,7 @@ impl Link {
 
     /// Like [`ask`](Self::ask), but waits for all earlier requests, so that the response reflects
     /// their effects.
-    pub fn ask_after_all(&mut self, request: Request) -> u64 {
+    pub fn request_after_pending(&mut self, request: Request) -> u64 {
         self.send(None, request)
     }
 
@@ -174,7 +174,7 @@ async fn serve(
                     return;
                 }
                 let sockets = Sockets::new(&login.application, patience, events, lanes);
-                match sockets.exporting(exports).talk(&mut asked, &hears, &mut earlier).await {
+                match sockets.with_export(exports).talk(&mut asked, &hears, &mut earlier).await {
                     Some(why) => Heard::Lost { why, has_ended: false },
                     None => return,
                 }

@@ -17,7 +17,7 @@ mod sockets;
 mod version;
 
 pub use event::{
-    Bridge, Caller, Channel, Endpoint, Event, LISTENER, Transfer, is_customers, is_listeners,
+    Bridge, Caller, Channel, Endpoint, Event, LISTENER, Transfer, is_customers, is_monitor_channel,
     phone_of,
 };
 pub use link::{Heard, Link, Login};

@@ -52,7 +52,7 @@ pub fn system() -> Request {
 
 /// The dial plan function that selects whether Asterisk or the application handles a phone's
 /// transfers.
-const HANDLING: &str = "PJSIP_TRANSFER_HANDLING()";
+const TRANSFER_HANDLING: &str = "PJSIP_TRANSFER_HANDLING()";
 /// The variable that holds the context for transfers performed by Asterisk.
 const TRANSFER_CONTEXT: &str = "TRANSFER_CONTEXT";
 
@@ -123,22 +123,22 @@ impl Request {
             body["originator"] = json!(of);
         }
         let request = Self::new("POST", "channels/create".to_owned());
-        Self { body: Some(body), ..request }.with_line(channel)
+        Self { body: Some(body), ..request }.with_channel(channel)
     }
 
     /// Rings a phone.
     pub fn dial(channel: &str, for_at_most: Duration) -> Self {
         Self::new("POST", format!("channels/{}/dial", part(channel)))
             .with("timeout", for_at_most.as_secs().to_string())
-            .with_line(channel)
+            .with_channel(channel)
     }
 
     /// Hangs up an unanswered channel.
     pub fn cancel(channel: &str, cause: u32) -> Self {
-        Self::hang_up(channel, cause).with_line(channel)
+        Self::hang_up(channel, cause).with_channel(channel)
     }
 
-    fn with_line(self, channel: &str) -> Self {
+    fn with_channel(self, channel: &str) -> Self {
         Self { line: Some(channel.to_owned()), ..self }
     }
 
@@ -166,7 +166,7 @@ impl Request {
 
     /// Moves a channel that the connector created into the dial plan. Without a destination it
     /// would be hung up.
-    pub fn go_on_at(channel: &str, context: &str, extension: &str) -> Self {
+    pub fn continue_in_dialplan(channel: &str, context: &str, extension: &str) -> Self {
         Self::go_on(channel)
             .with("context", context)
             .with("extension", extension)
@@ -185,7 +185,7 @@ impl Request {
         let request = Self::new("POST", format!("channels/{}/variable", part(channel)))
             .with("variable", variable)
             .with("value", value);
-        Self { export: Some(format!("EXPORT({},{variable})", argument(channel))), ..request }
+        Self { export: Some(format!("EXPORT({},{variable})", escape_argument(channel))), ..request }
     }
 
     /// Returns an equivalent request that avoids the channel's thread, or `None` if this request
@@ -214,24 +214,31 @@ impl Request {
     }
 
     /// Makes Asterisk itself perform the transfers of the phone on `channel`, into `context`.
-    pub fn keep_transfers(channel: &str, context: &str) -> [Self; 2] {
-        [Self::set(channel, HANDLING, "core"), Self::set(channel, TRANSFER_CONTEXT, context)]
+    pub fn set_native_transfers(channel: &str, context: &str) -> [Self; 2] {
+        [
+            Self::set(channel, TRANSFER_HANDLING, "core"),
+            Self::set(channel, TRANSFER_CONTEXT, context),
+        ]
     }
 
     /// Rewrites a request that would leave transfers to the application, so that Asterisk performs
     /// them into `context`. Other requests are unchanged.
-    pub fn keeps_transfers(mut self, context: &str) -> Self {
+    pub fn with_native_transfers(mut self, context: &str) -> Self {
         let variables = self.body.as_mut().and_then(|body| body.get_mut("variables"));
         if let Some(variables) = variables.and_then(Value::as_object_mut)
-            && variables.remove(HANDLING).is_some()
+            && variables.remove(TRANSFER_HANDLING).is_some()
         {
             variables.insert(TRANSFER_CONTEXT.to_owned(), json!(context));
         }
-        if self.query.iter().any(|(name, value)| (*name, value.as_str()) == ("variable", HANDLING))
+        if self
+            .query
+            .iter()
+            .any(|(name, value)| (*name, value.as_str()) == ("variable", TRANSFER_HANDLING))
         {
             self.query =
                 vec![("variable", TRANSFER_CONTEXT.to_owned()), ("value", context.to_owned())];
-            self.export = self.export.map(|export| export.replace(HANDLING, TRANSFER_CONTEXT));
+            self.export =
+                self.export.map(|export| export.replace(TRANSFER_HANDLING, TRANSFER_CONTEXT));
         }
         self
     }
@@ -286,7 +293,7 @@ impl Request {
     }
 
     /// Destroys a bridge without hanging up its channels.
-    pub fn end_bridge(bridge: &str) -> Self {
+    pub fn destroy_bridge(bridge: &str) -> Self {
         Self::new("DELETE", format!("bridges/{}", part(bridge)))
     }
 
@@ -397,7 +404,7 @@ fn part(text: &str) -> String {
 }
 
 /// Backslash-escapes an argument of a dial plan function.
-fn argument(text: &str) -> String {
+fn escape_argument(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for char in text.chars() {
         if r#"\,"()[]"#.contains(char) {
@@ -431,14 +438,15 @@ mod tests {
 
     #[test]
     fn keeps_transfers_rewrites_only_transfer_handling() {
-        let variables = [("QC_TOKEN", "7".to_owned()), (HANDLING, "ari-only".to_owned())];
+        let variables = [("QC_TOKEN", "7".to_owned()), (TRANSFER_HANDLING, "ari-only".to_owned())];
         let made = Request::create("qc-7", "PJSIP/anna", "quorumcall", "agent", None, &variables);
-        let body = made.keeps_transfers("stasis-quorumcall").body.expect("a body");
+        let body = made.with_native_transfers("stasis-quorumcall").body.expect("a body");
         let expected = json!({ "QC_TOKEN": "7", "TRANSFER_CONTEXT": "stasis-quorumcall" });
         assert_eq!(body["variables"], expected);
-        let told = Request::set("line", HANDLING, "ari-only").keeps_transfers("stasis-quorumcall");
+        let told = Request::set("line", TRANSFER_HANDLING, "ari-only")
+            .with_native_transfers("stasis-quorumcall");
         assert_eq!(told, Request::set("line", TRANSFER_CONTEXT, "stasis-quorumcall"));
         let other = Request::set("line", "CHANNEL(language)", "uk");
-        assert_eq!(other.clone().keeps_transfers("stasis-quorumcall"), other);
+        assert_eq!(other.clone().with_native_transfers("stasis-quorumcall"), other);
     }
 }

@@ -23,14 +23,14 @@ use super::link::Heard;
 use super::request::Request;
 
 /// The index of the websocket that carries events.
-const EVENTS: usize = 0;
+const EVENT_SOCKET: usize = 0;
 /// The HTTP status for an unknown user or password.
 const UNAUTHORIZED: u16 = 401;
 /// The request number of echo requests. The connector's numbers start at 1.
-const ECHO: u64 = 0;
+const ECHO_REQUEST_ID: u64 = 0;
 /// Time within which an Asterisk that resumes from a hang processes all pending connection
 /// attempts.
-const TAKES_OVER_WITHIN: Duration = Duration::from_secs(10);
+const TAKEOVER_WINDOW: Duration = Duration::from_secs(10);
 
 pub(super) type Socket = WebSocketStream<TcpStream>;
 
@@ -110,7 +110,7 @@ impl Sockets {
     }
 
     /// Sets whether variables are set through `EXPORT`.
-    pub fn exporting(self, has_it: bool) -> Self {
+    pub fn with_export(self, has_it: bool) -> Self {
         Self { exports: has_it, ..self }
     }
 
@@ -130,7 +130,7 @@ impl Sockets {
             let sent = tokio::select! {
                 asked = asked.recv() => self.ask(asked?).await,
                 Some((at, message)) = self.told.next() => {
-                    if at == EVENTS {
+                    if at == EVENT_SOCKET {
                         last_heard = Instant::now();
                     }
                     match message {
@@ -142,7 +142,7 @@ impl Sockets {
                                 return Some(why.to_owned());
                             }
                             // Ignore the response: the echo arrives as an event.
-                            Some(Heard::Answered { number: ECHO, .. }) => Ok(()),
+                            Some(Heard::Answered { number: ECHO_REQUEST_ID, .. }) => Ok(()),
                             Some(Heard::Event(event))
                                 if matches!(*event, Event::ChannelUserevent {}) =>
                             {
@@ -152,7 +152,7 @@ impl Sockets {
                             Some(Heard::Event(event))
                                 if matches!(*event, Event::ApplicationReplaced {})
                                     && may_be_our_own
-                                    && opened.elapsed() < TAKES_OVER_WITHIN =>
+                                    && opened.elapsed() < TAKEOVER_WINDOW =>
                             {
                                 let why = "an earlier attempt to connect has taken over";
                                 return Some(why.to_owned());
@@ -171,7 +171,7 @@ impl Sockets {
                         Some(Err(error)) => return Some(error.to_string()),
                     }
                 }
-                _ = ping.tick() => match self.hangs(last_heard, earlier.echoes) {
+                _ = ping.tick() => match self.hang_reason(last_heard, earlier.echoes) {
                     Some(why) => return Some(why),
                     None => self.ping().await,
                 },
@@ -183,7 +183,7 @@ impl Sockets {
     }
 
     /// Returns the reason if Asterisk appears hung although its websockets are open.
-    fn hangs(&self, last_heard: Instant, echoes: bool) -> Option<String> {
+    fn hang_reason(&self, last_heard: Instant, echoes: bool) -> Option<String> {
         let Patience { silence, answer, .. } = self.patience;
         let is_late = |since: Option<&Instant>| since.is_some_and(|since| since.elapsed() > answer);
         // Only the event websocket has a silence timeout: the others are silent while a request
@@ -205,17 +205,17 @@ impl Sockets {
     async fn ping(&mut self) -> Result<(), SocketError> {
         if self.echo.is_none() {
             self.echo = Some(Instant::now());
-            let ask = Request::echo(&self.application).encode(ECHO);
-            self.send(EVENTS, Message::Text(Utf8Bytes::from(ask))).await?;
+            let ask = Request::echo(&self.application).encode(ECHO_REQUEST_ID);
+            self.send(EVENT_SOCKET, Message::Text(Utf8Bytes::from(ask))).await?;
         }
-        self.send(EVENTS, Message::Ping(Default::default())).await
+        self.send(EVENT_SOCKET, Message::Ping(Default::default())).await
     }
 
     async fn ask(&mut self, ask: Ask) -> Result<(), SocketError> {
         let Some(about) = &ask.about else {
             self.lists.insert(ask.number, Instant::now());
             self.last.push_back(ask);
-            return self.ask_last().await;
+            return self.send_deferred().await;
         };
         // Index 0 carries the events; requests use it only if there is no other websocket.
         let lane = self.lanes.choose(ask.number, about) + 1;
@@ -224,10 +224,10 @@ impl Sockets {
 
     /// Sends the held-back requests that are ready. They use the event websocket, so that all
     /// earlier events arrive first.
-    async fn ask_last(&mut self) -> Result<(), SocketError> {
+    async fn send_deferred(&mut self) -> Result<(), SocketError> {
         while self.last.front().is_some_and(|ask| !self.lanes.has_before(ask.number)) {
             if let Some(ask) = self.last.pop_front() {
-                self.say(EVENTS, &ask).await?;
+                self.say(EVENT_SOCKET, &ask).await?;
             }
         }
         Ok(())
@@ -253,7 +253,7 @@ impl Sockets {
             self.lanes.answered(number);
             self.lists.remove(&number);
         }
-        self.ask_last().await
+        self.send_deferred().await
     }
 }
 

@@ -4,7 +4,7 @@
 /// `connector/transfer_fault.rs` works around. Certified releases are numbered independently and
 /// source builds have no number, so both count as unfixed.
 pub fn has_transfer_fix(version: &str) -> bool {
-    match release(version) {
+    match parse_release(version) {
         Some((20, minor)) => minor >= 21,
         Some((22, minor)) => minor >= 11,
         Some((23, minor)) => minor >= 5,
@@ -15,7 +15,7 @@ pub fn has_transfer_fix(version: &str) -> bool {
 
 /// Returns whether `version` is known to be older than the first supported release of its branch.
 pub fn is_unsupported(version: &str) -> bool {
-    match release(version) {
+    match parse_release(version) {
         // Certified releases are numbered independently.
         _ if version.contains("cert") => false,
         Some((20, minor)) => minor < 20,
@@ -27,7 +27,7 @@ pub fn is_unsupported(version: &str) -> bool {
 }
 
 /// Extracts the major and minor version: the first two numbers separated by a dot.
-fn release(version: &str) -> Option<(u32, u32)> {
+fn parse_release(version: &str) -> Option<(u32, u32)> {
     version.split(|c: char| !c.is_ascii_digit() && c != '.').find_map(|part| {
         let (major, rest) = part.split_once('.')?;
         let minor = rest.split('.').next()?;
@@ -61,7 +61,7 @@ mod tests {
             ("99999999999.1", None, false),
             ("", None, false),
         ] {
-            assert_eq!(release(version), release_is, "{version}");
+            assert_eq!(parse_release(version), release_is, "{version}");
             assert_eq!(has_transfer_fix(version), is_fixed, "{version}");
         }
     }

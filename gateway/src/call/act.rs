@@ -16,31 +16,31 @@ pub enum Act {
     /// Send a request to Asterisk and pass the response to [`Call::answered`].
     Ask(Request, Asked),
     /// Submit a contact command to the cluster and pass the outcome back to the call.
-    Tell(Command),
+    Submit(Command),
     /// Submit a command on behalf of an agent who acted on the phone, and pass the outcome to
     /// [`Call::worked`].
     Work(WorkCommand),
-    /// Call `Call::handle_alarm` after this delay.
+    /// Call `Call::on_timer` after this delay.
     Wake(Duration, Alarm),
     /// Notify the phone on this channel that its transfer succeeded. The phone then hangs up.
-    TellPassedOn(String),
+    NotifyTransferred(String),
     /// Route this channel's events to the call.
     Own(String),
     /// Route the events of this consultation contact to the call.
-    OwnContact(String),
+    RouteContactEvents(String),
     /// Look up the queue position and estimated wait, for [`Call::announce`].
     LookUpEstimate,
     /// Look up whether to dial the customer for this offer, and at which number, for
-    /// [`Call::found_number`] or [`Call::not_to_be_called`].
+    /// [`Call::on_callback_number`] or [`Call::drop_callback`].
     LookUpNumber(u64),
     /// Look up the intended handling of a customer whose agent, for this offer, has no channel
-    /// here, for [`Call::found_alone`].
-    LookUpAlone(u64),
+    /// here, for [`Call::on_agentless_customer`].
+    LookUpAgentlessHandling(u64),
     /// Query whether the agent's or customer's phone on this channel has its peer on hold, for
-    /// [`Call::found_phone_hold`].
+    /// [`Call::on_phone_hold_state`].
     LookUpPhoneHold(String),
-    /// Look up the external number of this consultation, for [`Call::found_outsider`].
-    LookUpOutsider(String),
+    /// Look up the external number of this consultation, for [`Call::dial_external_party`].
+    LookUpExternalNumber(String),
     /// Pair the customer and an external party, the only two left in this bridge, so that either
     /// hanging up ends both channels.
     Pair {
@@ -55,7 +55,7 @@ pub enum Act {
     /// Request the cluster's verdict on the contact, which may differ from the call's state.
     Claim,
     /// Drop the call and enqueue its caller as a new contact.
-    EnterAnew {
+    Reenqueue {
         /// The caller's channel.
         line: String,
         /// The call's original arrival data.
@@ -63,7 +63,7 @@ pub enum Act {
     },
     /// Report the agent's phone as in use: the cluster has given up on this conversation, but it
     /// continues.
-    TalksOn,
+    ReportPhoneInUse,
     /// Drop the call, which has ended.
     Forget,
 }

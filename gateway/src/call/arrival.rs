@@ -12,7 +12,7 @@ use proto::stored::v1::contact_command::{BridgeFailed, Command};
 use proto::stored::v1::work_command as work;
 
 use super::customer::{By, Customer};
-use super::there::Sound;
+use super::there::ChannelAudio;
 use super::{Act, Alarm, Call, Course, Shared, Standing};
 use crate::ari::cause::ANSWERED_ELSEWHERE;
 use crate::ari::{Channel, Request};
@@ -20,21 +20,21 @@ use crate::contact::CALLBACK;
 use crate::numbers::is_number;
 
 /// How long the caller hears ringback while waiting for the cluster, before music starts.
-const ARRIVING_FOR: Duration = Duration::from_secs(1);
+const RINGBACK_DURATION: Duration = Duration::from_secs(1);
 /// Channel variables reserved for the connector. All other `QC_…` variables become contact
 /// attributes.
-const OWN: [&str; 4] = ["QC_CONTACT", "QC_TOKEN", "QC_OUTCOME", "QC_RECORDING"];
+const RESERVED_VARIABLES: [&str; 4] = ["QC_CONTACT", "QC_TOKEN", "QC_OUTCOME", "QC_RECORDING"];
 /// The cluster's limits on the number and total size of attributes, less room for the connector's
 /// own.
 const ATTRIBUTES_MAX: usize = 28;
 const ATTRIBUTES_BYTES_MAX: usize = 3_500;
 /// Maximum size of each attribute that the connector adds, which keeps the total below the
 /// cluster's limit of 4,096 bytes.
-const OWN_BYTES_MAX: usize = 180;
+const OWN_ATTRIBUTE_BYTES_MAX: usize = 180;
 /// The longest attribute name in bytes.
 const NAME_BYTES_MAX: usize = 64;
 /// The extension of calls whose trunk does not report the dialled number.
-const NO_NUMBER: &str = "s";
+const DEFAULT_EXTENSION: &str = "s";
 /// Replaces a digit string that a provider uses to mean "withheld", which agents would otherwise
 /// call back.
 const WITHHELD: &str = "anonymous";
@@ -67,7 +67,7 @@ impl Arrival {
     pub fn new(shared: &Shared, args: &[String], channel: &Channel) -> Option<Self> {
         let queue = args.get(1).filter(|queue| !queue.is_empty())?.clone();
         let numbers = &shared.config.numbers;
-        let called = Some(&channel.dialplan.exten).filter(|called| *called != NO_NUMBER);
+        let called = Some(&channel.dialplan.exten).filter(|called| *called != DEFAULT_EXTENSION);
         let shown = channel.caller.number.as_str();
         let number = match is_number(shown) && is_withheld(shown) {
             true => WITHHELD.to_owned(),
@@ -81,8 +81,10 @@ impl Arrival {
             name: channel.caller.name.clone(),
             ..Self::default()
         };
-        let variables =
-            channel.channelvars.iter().filter(|(name, _)| !OWN.contains(&name.as_str()));
+        let variables = channel
+            .channelvars
+            .iter()
+            .filter(|(name, _)| !RESERVED_VARIABLES.contains(&name.as_str()));
         let variables = variables.filter_map(|(name, value)| {
             Some((name.strip_prefix("QC_")?.to_lowercase(), value.clone()))
         });
@@ -138,7 +140,7 @@ impl Arrival {
         let own = [("from", &self.number), ("to", &self.called), ("name", &self.name)];
         let own = own.into_iter().filter(|(_, value)| !value.is_empty());
         let own = own.map(|(name, value)| {
-            let mut ends = (0..=OWN_BYTES_MAX.min(value.len())).rev();
+            let mut ends = (0..=OWN_ATTRIBUTE_BYTES_MAX.min(value.len())).rev();
             let end = ends.find(|end| value.is_char_boundary(*end)).unwrap_or(0);
             (name.to_owned(), value[..end].to_owned())
         });
@@ -167,14 +169,14 @@ impl Call {
         let customer = Customer::Here { channel: channel.id.clone(), by: By::Calling };
         let mut call = Self::new(shared, contact, arrival, customer);
         if !channel.is_up() {
-            call.there.line(&channel.id).sound = Sound::Ringing;
+            call.there.line(&channel.id).sound = ChannelAudio::Ringing;
         }
         call.acts.push(Act::Own(channel.id.clone()));
         // After a restart, the connector finds the contact by this variable.
         call.ask(Request::set(&channel.id, "QC_CONTACT", contact));
         call.enqueue();
         call.standing = Standing::Arriving;
-        call.wake(ARRIVING_FOR, Alarm::Arriving);
+        call.wake(RINGBACK_DURATION, Alarm::Arriving);
         call
     }
 
@@ -182,52 +184,53 @@ impl Call {
         let site = self.shared.config.site.as_str();
         let enqueue = self.arrival.enqueue(&self.contact, site);
         // A previous connector may have exited before answering the call.
-        self.standing = if self.may_hear_music() { Standing::Entering } else { Standing::Arriving };
+        self.standing =
+            if self.can_play_music() { Standing::Enqueuing } else { Standing::Arriving };
         self.tell(enqueue);
     }
 
-    pub(super) fn arrives_slowly(&mut self) {
+    pub(super) fn on_arrival_timeout(&mut self) {
         if self.standing == Standing::Arriving {
-            self.standing = Standing::Entering;
+            self.standing = Standing::Enqueuing;
         }
     }
 
     /// Records that the cluster has accepted the contact.
-    pub(super) fn came_in(&mut self) {
+    pub(super) fn mark_enqueued(&mut self) {
         self.standing = match self.standing {
-            Standing::Arriving | Standing::Entering => Standing::Heard,
+            Standing::Arriving | Standing::Enqueuing => Standing::Heard,
             _ => Standing::In,
         };
-        if self.owes_hang_up() {
-            self.owe_hang_up();
+        if self.is_hang_up_due() {
+            self.report_hang_up();
         }
     }
 
     /// Handles the outcome of a contact command.
-    pub fn handle_answer(&mut self, command: Command, result: Result<Committed, ClientError>) {
+    pub fn on_command_result(&mut self, command: Command, result: Result<Committed, ClientError>) {
         match command {
-            Command::Enqueue(_) => self.enqueued(result),
+            Command::Enqueue(_) => self.on_enqueue_result(result),
             // The command was for a consultation.
             Command::HangUp(question) if question.contact != self.contact => match result {
                 Err(error) if !is_final(&error) => self.tell(Command::HangUp(question)),
                 _ => {}
             },
             Command::HangUp(_) => match result {
-                Err(error) if !is_final(&error) => self.owe_hang_up(),
+                Err(error) if !is_final(&error) => self.report_hang_up(),
                 // A customer awaiting a callback keeps their queue position.
                 Ok(_) if self.course != Course::Waits => {}
                 // The hang-up overtook the enqueue, which the cluster may still accept.
-                Err(_) if self.standing.is_entering() => {}
+                Err(_) if self.standing.is_enqueuing() => {}
                 _ => {
                     self.drop_agents();
                     self.finish();
                 }
             },
             Command::Bridged(bridged) => match result {
-                Ok(_) if bridged.contact == self.contact => self.is_known_as_served(),
+                Ok(_) if bridged.contact == self.contact => self.mark_served_confirmed(),
                 Ok(_) => {}
                 Err(error) if is_final(&error) => {
-                    if bridged.contact != self.contact || !self.was_served_unheard() {
+                    if bridged.contact != self.contact || !self.withdraw_if_served() {
                         self.acts.push(Act::Claim);
                     }
                 }
@@ -251,7 +254,7 @@ impl Call {
                 // it.
                 _ if failed.why() == stored::BridgeFailure::NoLine
                     && failed.contact == self.contact
-                    && self.is_to_be_called() =>
+                    && self.is_awaiting_callback() =>
                 {
                     self.acts.push(Act::Claim);
                 }
@@ -273,7 +276,7 @@ impl Call {
                 // According to the cluster, the customer is waiting for an agent rather than a
                 // callback.
                 Err(_) => {
-                    self.is_known_as_served();
+                    self.mark_served_confirmed();
                     self.acts.push(Act::Claim);
                 }
             },
@@ -297,11 +300,11 @@ impl Call {
         contact == self.contact && !has_agent && self.line().is_some()
     }
 
-    fn enqueued(&mut self, result: Result<Committed, ClientError>) {
+    fn on_enqueue_result(&mut self, result: Result<Committed, ClientError>) {
         self.standing = self.standing.answered();
         match result {
             Ok(Committed { reply: Reply::TurnedAway { why }, .. }) => {
-                self.let_go(match why {
+                self.return_to_dialplan(match why {
                     acd::record::TurnedAway::Closed => "closed",
                     acd::record::TurnedAway::Full => "full",
                 });
@@ -309,12 +312,12 @@ impl Call {
             }
             Ok(_) => {
                 if !self.standing.is_in() {
-                    self.came_in();
+                    self.mark_enqueued();
                 }
             }
             Err(error) if is_final(&error) => {
                 tracing::warn!(contact = self.contact, queue = self.arrival.queue, %error, "a call was refused");
-                self.let_go("refused");
+                self.return_to_dialplan("refused");
                 self.finish();
             }
             // Events for the contact have arrived, so the cluster has it and the customer may be
@@ -325,8 +328,8 @@ impl Call {
             Err(error) => {
                 tracing::warn!(contact = self.contact, %error, "the cluster did not take a call in time");
                 self.drop_agents();
-                self.let_go("unavailable");
-                self.owe_hang_up();
+                self.return_to_dialplan("unavailable");
+                self.report_hang_up();
             }
         }
     }
@@ -336,12 +339,12 @@ impl Call {
         let is_final = result.as_ref().err().is_none_or(is_final);
         match command {
             work::Command::Accept(accept) if result.is_ok() => {
-                self.taken(&accept.contact, accept.token);
+                self.on_accept_confirmed(&accept.contact, accept.token);
             }
             // The phone answered too late: the offer is no longer current.
             work::Command::Accept(accept) if is_final => {
                 if accept.contact == self.contact {
-                    self.offer_ended(accept.token, ANSWERED_ELSEWHERE);
+                    self.on_offer_ended(accept.token, ANSWERED_ELSEWHERE);
                 } else {
                     self.drop_colleague(accept.token, ANSWERED_ELSEWHERE);
                 }
@@ -349,7 +352,7 @@ impl Call {
             // The agent had hung up. A rejection means that the contact had only been offered to
             // the agent.
             work::Command::End(end) if result.is_ok() && self.is_alone(&end.contact) => {
-                self.let_go("handled");
+                self.return_to_dialplan("handled");
             }
             work::Command::End(end) if is_final && self.is_alone(&end.contact) => {}
             work::Command::End(_) if result.is_err() && is_final => self.acts.push(Act::Claim),
@@ -357,7 +360,7 @@ impl Call {
             work::Command::Transfer(lost) if result.is_err() && is_final => {
                 let (contact, token) = (lost.contact, lost.token);
                 self.acts.push(Act::Work(work::Command::End(work::End { contact, token })));
-                self.await_parting();
+                self.start_release_timer();
             }
             // The phone has since retrieved the customer, and the cluster may have applied that
             // first.
@@ -371,7 +374,7 @@ impl Call {
             work::Command::Hold(_) if !is_final && self.holds() == Some(true) => {
                 self.acts.push(Act::Work(command));
             }
-            work::Command::Hold(refused) if result.is_err() => self.not_held(refused.token),
+            work::Command::Hold(refused) if result.is_err() => self.on_hold_rejected(refused.token),
             work::Command::Retrieve(_) if !is_final && self.holds() == Some(false) => {
                 self.acts.push(Act::Work(command));
             }
@@ -388,7 +391,7 @@ impl Call {
     }
 
     /// Handles the cluster's confirmation that the agent who answered has the contact.
-    fn taken(&mut self, contact: &str, token: u64) {
+    fn on_accept_confirmed(&mut self, contact: &str, token: u64) {
         let leg = match contact == self.contact {
             true => self.leg.as_mut(),
             false => self.consult_leg(contact),

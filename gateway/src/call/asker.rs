@@ -14,12 +14,12 @@ pub struct Asker {
     phone: stored::Phone,
     /// Whether the phone is on another site's PBX.
     is_far: bool,
-    awaits: News,
+    awaits: PhoneReport,
 }
 
 /// The phone status that may still need reporting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum News {
+enum PhoneReport {
     /// Any outcome: the phone has not rung yet.
     Any,
     /// Only busy: the phone rings at another site, whose connector may still find it in use.
@@ -31,7 +31,7 @@ impl Asker {
     /// Creates the listener state for a connector at the site `city`.
     pub fn new(contact: &str, phone: stored::Phone, city: &str) -> Self {
         let is_far = phone.site != city && !phone.name.starts_with('+');
-        Self { contact: contact.to_owned(), phone, is_far, awaits: News::Any }
+        Self { contact: contact.to_owned(), phone, is_far, awaits: PhoneReport::Any }
     }
 
     /// Returns the variables for the channel to the listener's phone, which displays `shown`.
@@ -48,15 +48,15 @@ impl Asker {
         if !self.is_far {
             return self.hears(stored::ListenerPhone::Rings);
         }
-        if self.awaits == News::Any {
-            self.awaits = News::Busy;
+        if self.awaits == PhoneReport::Any {
+            self.awaits = PhoneReport::Busy;
         }
         None
     }
 
     /// Returns the command that reports `outcome`, or `None` if an outcome was already reported.
     pub fn hears(&mut self, outcome: stored::ListenerPhone) -> Option<Command> {
-        if std::mem::replace(&mut self.awaits, News::Nothing) == News::Nothing {
+        if std::mem::replace(&mut self.awaits, PhoneReport::Nothing) == PhoneReport::Nothing {
             return None;
         }
         let (contact, phone) = (self.contact.clone(), Some(self.phone.clone()));
@@ -65,10 +65,10 @@ impl Asker {
 
     /// Handles the end of the phone's channel. Returns the failure to report, or `None` if the
     /// phone rang.
-    pub fn has_no_line(&mut self, cause: u32) -> Option<Command> {
+    pub fn on_channel_ended(&mut self, cause: u32) -> Option<Command> {
         match (cause, self.awaits) {
             (BUSY, _) => self.hears(stored::ListenerPhone::Busy),
-            (_, News::Any) => self.hears(stored::ListenerPhone::Unreachable),
+            (_, PhoneReport::Any) => self.hears(stored::ListenerPhone::Unreachable),
             _ => None,
         }
     }
@@ -91,12 +91,12 @@ mod tests {
         };
         let (mut near, mut far) = (asker("kyiv"), asker("lviv"));
         assert_eq!(said(near.rings()), Some(stored::ListenerPhone::Rings));
-        assert_eq!((near.has_no_line(BUSY), far.rings()), (None, None));
+        assert_eq!((near.on_channel_ended(BUSY), far.rings()), (None, None));
         let mut heard = far.clone();
-        assert_eq!(heard.has_no_line(NORMAL), None, "it has rung");
-        assert_eq!(said(far.has_no_line(BUSY)), Some(stored::ListenerPhone::Busy));
+        assert_eq!(heard.on_channel_ended(NORMAL), None, "it has rung");
+        assert_eq!(said(far.on_channel_ended(BUSY)), Some(stored::ListenerPhone::Busy));
         assert_eq!(
-            said(asker("lviv").has_no_line(NORMAL)),
+            said(asker("lviv").on_channel_ended(NORMAL)),
             Some(stored::ListenerPhone::Unreachable)
         );
         assert_eq!(

@@ -6,9 +6,9 @@ use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command::{Command, RequestCallback, WithdrawCallback};
 
 use super::customer::{By, Customer};
-use super::leg::Agreed;
+use super::leg::AcceptStage;
 use super::outgoing::shown;
-use super::there::Sound;
+use super::there::ChannelAudio;
 use super::{Act, Asked, Call, Course};
 use crate::ari::Request;
 use crate::ari::cause::ANSWERED_ELSEWHERE;
@@ -18,10 +18,10 @@ impl Call {
     /// Handles a DTMF digit from a caller or an agent.
     pub fn key(&mut self, channel: &str, key: &str, lasts: Duration) {
         if self.leg.as_ref().is_some_and(|leg| leg.channel == channel) {
-            return self.agent_presses(key, lasts);
+            return self.on_agent_dtmf(key, lasts);
         }
         let asks = self.shared.config.waiting.callback_key.as_deref() == Some(key);
-        if asks && self.has_line(channel) && self.is_unanswered() && self.can_be_called() {
+        if asks && self.has_line(channel) && self.is_unanswered() && self.can_call_back() {
             let contact = self.contact.clone();
             self.tell(Command::RequestCallback(RequestCallback { contact, not_before_ms: None }));
         }
@@ -36,44 +36,44 @@ impl Call {
     /// dialled, and the queue has not rejected a callback.
     pub(super) fn offers_callback(&self) -> bool {
         let has_key = self.shared.config.waiting.callback_key.is_some();
-        has_key && self.can_be_called() && self.no_callback.as_ref() != Some(&self.arrival.queue)
+        has_key && self.can_call_back() && self.no_callback.as_ref() != Some(&self.arrival.queue)
     }
 
     /// Returns whether there is a number and a trunk to call the customer back.
-    pub(super) fn can_be_called(&self) -> bool {
+    pub(super) fn can_call_back(&self) -> bool {
         let number = self.arrival.call_back_at();
         is_customers(number) && self.shared.config.phones.outside(number).is_some()
     }
 
     /// Converts the call into a callback, which keeps its queue position, and releases the caller.
-    pub(super) fn becomes_callback(&mut self) {
+    pub(super) fn convert_to_callback(&mut self) {
         if self.course == Course::Waits {
             self.course = Course::Callback;
         }
         self.drop_leg(ANSWERED_ELSEWHERE);
-        if self.line().is_some() && !self.customer.was_called() && !self.can_be_called() {
+        if self.line().is_some() && !self.customer.was_called() && !self.can_call_back() {
             // The queue accepts the contact only as a callback, but the customer cannot be dialled.
             let contact = self.contact.clone();
             self.tell(Command::WithdrawCallback(WithdrawCallback { contact }));
-            return self.let_go("closed");
+            return self.return_to_dialplan("closed");
         }
-        self.let_go("callback");
+        self.return_to_dialplan("callback");
     }
 
     /// Returns whether the customer is off the line and waiting to be called.
-    pub fn is_to_be_called(&self) -> bool {
+    pub fn is_awaiting_callback(&self) -> bool {
         self.course != Course::Waits && self.customer == Customer::Away
     }
 
     /// Returns the token of the offer under which the customer is being called back, if any.
-    pub fn calls_back_by(&self) -> Option<u64> {
+    pub fn callback_token(&self) -> Option<u64> {
         self.leg.as_ref().filter(|_| self.course.is_callback()).map(|leg| leg.token)
     }
 
     /// Returns whether a callback is due but this site has no trunk. This happens when the callback
     /// comes from another site.
-    pub(super) fn lacks_way_out(&self) -> bool {
-        let is_callback = self.is_to_be_called() && self.course.is_callback();
+    pub(super) fn is_trunk_missing(&self) -> bool {
+        let is_callback = self.is_awaiting_callback() && self.course.is_callback();
         is_callback && self.shared.config.phones.outside.is_none()
     }
 
@@ -81,18 +81,18 @@ impl Call {
     /// confirmation guards against another connector having taken over the callback while this one
     /// was partitioned.
     pub(super) fn call_customer(&mut self) {
-        let leg = self.leg.as_ref().filter(|leg| leg.is_ready() && self.is_to_be_called());
+        let leg = self.leg.as_ref().filter(|leg| leg.is_ready() && self.is_awaiting_callback());
         let Some(leg) = leg else { return };
         let (agent, token) = (leg.channel.clone(), leg.token);
         let is_known = self.course.is_outgoing() && !self.arrival.call_back_at().is_empty();
-        if leg.agreed < Agreed::MayCall && !is_known {
+        if leg.agreed < AcceptStage::DialAllowed && !is_known {
             return self.acts.push(Act::LookUpNumber(token));
         }
         let config = &self.shared.config;
-        let number = Some(self.arrival.call_back_at()).filter(|number| self.may_call(number));
+        let number = Some(self.arrival.call_back_at()).filter(|number| self.can_dial(number));
         let endpoint = number.and_then(|number| config.phones.outside(number));
         let Some(endpoint) = endpoint else {
-            return self.customer_not_called(stored::BridgeFailure::CustomerWrongNumber);
+            return self.on_customer_unreachable(stored::BridgeFailure::CustomerWrongNumber);
         };
         let channel = format!("qc-{token}-customer");
         // Set the caller ID as on an inbound channel, so the customer can be identified after the
@@ -107,19 +107,19 @@ impl Call {
         let made =
             Request::create(&channel, &endpoint, &application, &args, Some(&agent), &variables);
         self.acts.push(Act::Own(channel.clone()));
-        self.ask_and_hear(made, Asked::Customer);
+        self.request_with_reply(made, Asked::Customer);
         self.customer = Customer::Called { channel };
-        let tone = tone_of(token);
-        self.end_sound(&agent, &Sound::Silence);
+        let tone = ringback_playback_id(token);
+        self.stop_audio(&agent, &ChannelAudio::Silence);
         self.ask(Request::play(&agent, &tone, &["tone:ring".to_owned()]));
-        self.there.line(&agent).sound = Sound::Tone(tone);
+        self.there.line(&agent).sound = ChannelAudio::Tone(tone);
     }
 
     /// Handles the cluster's confirmation of an offer, along with the contact's number. Using the
     /// cluster's number makes every connector dial the same one.
-    pub fn found_number(&mut self, token: u64, number: Option<String>) {
+    pub fn on_callback_number(&mut self, token: u64, number: Option<String>) {
         let Some(leg) = self.leg.as_mut().filter(|leg| leg.token == token) else { return };
-        leg.agreed = Agreed::MayCall;
+        leg.agreed = AcceptStage::DialAllowed;
         if number.is_some() {
             self.arrival.callback = Some(self.number_to_call(number.as_deref()));
         }
@@ -134,14 +134,14 @@ impl Call {
 
     /// Records the callback number sent to the cluster, which may come from a CRM. `None` if the
     /// cluster has only the caller's own number.
-    pub fn learn_number(&mut self, number: Option<String>) {
+    pub fn set_callback_number(&mut self, number: Option<String>) {
         self.arrival.callback = number;
     }
 
     /// Drops the callback because the offer has ended or the cluster does not confirm it.
-    pub fn not_to_be_called(&mut self, token: u64) {
-        if self.is_to_be_called() && self.leg.as_ref().is_some_and(|leg| leg.token == token) {
-            self.customer_not_called(stored::BridgeFailure::NoLine);
+    pub fn drop_callback(&mut self, token: u64) {
+        if self.is_awaiting_callback() && self.leg.as_ref().is_some_and(|leg| leg.token == token) {
+            self.on_customer_unreachable(stored::BridgeFailure::NoLine);
         }
     }
 
@@ -149,14 +149,14 @@ impl Call {
     /// this does not count as an attempt.
     pub fn is_on_another_line(&mut self, token: u64) {
         if self.course.is_outgoing() && self.leg.as_ref().is_some_and(|leg| leg.token == token) {
-            return self.customer_not_called(stored::BridgeFailure::CustomerBusy);
+            return self.on_customer_unreachable(stored::BridgeFailure::CustomerBusy);
         }
-        self.not_to_be_called(token);
+        self.drop_callback(token);
     }
 
     /// Returns whether a called-back customer has talked to an agent without the cluster knowing.
     /// If so, withdraws the callback so that the customer is not called again.
-    pub(super) fn was_served_unheard(&mut self) -> bool {
+    pub(super) fn withdraw_if_served(&mut self) -> bool {
         let is_served = self.course == Course::Served;
         if is_served {
             let contact = self.contact.clone();
@@ -166,25 +166,25 @@ impl Call {
     }
 
     /// Records that the cluster knows the callback was served.
-    pub(super) fn is_known_as_served(&mut self) {
+    pub(super) fn mark_served_confirmed(&mut self) {
         if self.course == Course::Served {
             self.course = Course::Callback;
         }
     }
 
     /// Handles the dialled customer answering.
-    pub(super) fn customer_is_called(&mut self) {
+    pub(super) fn on_customer_answered(&mut self) {
         if let Customer::Called { channel } = &self.customer {
             self.customer = Customer::Here { channel: channel.clone(), by: By::Called };
         }
     }
 
     /// Handles a failure to reach the customer.
-    pub(super) fn customer_not_called(&mut self, why: stored::BridgeFailure) {
+    pub(super) fn on_customer_unreachable(&mut self, why: stored::BridgeFailure) {
         self.customer = Customer::Away;
         if let Some(leg) = self.leg.take() {
             let contact = self.contact.clone();
-            self.tell_failure(&contact, leg.token, why);
+            self.report_offer_failure(&contact, leg.token, why);
             self.hang_up_leg(leg, shown(why));
         }
     }
@@ -192,6 +192,6 @@ impl Call {
 
 /// Returns the playback id of the ringback tone that an agent hears while the customer's phone
 /// rings. A restarted connector finds the tone by this id.
-pub(super) fn tone_of(token: u64) -> String {
+pub(super) fn ringback_playback_id(token: u64) -> String {
     format!("qc-{token}-tone")
 }

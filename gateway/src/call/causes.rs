@@ -3,34 +3,36 @@
 
 use proto::stored::v1 as stored;
 
-use super::MISSED;
+use super::CAUSE_UNOBSERVED;
 use super::leg::{Leg, Place, Stage};
 use crate::ari::cause::{ANSWERED_ELSEWHERE, NO_ANSWER};
 
 /// Causes that mean a lost channel rather than a hang-up: network out of order, no circuit, media
 /// timeout, or a remote Asterisk that restarted and no longer knows the call (127).
-pub(super) const LINE_LOST: [u32; 5] = [38, 41, 42, 44, 127];
+pub(super) const CHANNEL_LOST_CAUSES: [u32; 5] = [38, 41, 42, 44, 127];
 
 impl Leg {
     /// Returns the offer failure for the cause with which this channel ended.
     pub fn why(&self, cause: u32) -> stored::BridgeFailure {
         use stored::BridgeFailure as F;
         match cause {
-            _ if self.outsider().is_some() => why_of_customer(cause),
-            MISSED => F::NoLine,
+            _ if self.outsider().is_some() => customer_failure(cause),
+            CAUSE_UNOBSERVED => F::NoLine,
             // The agent, or the phone on the agent's behalf, was busy, did not answer or declined.
             16 | 17 | 18 | 21 | 26 => F::AgentNoAnswer,
             19 if self.stage >= Stage::Rings => F::AgentNoAnswer,
             // The provider's trunk is full or out of order, which says nothing about the phone.
-            27 | 34 if self.place == Place::Outside => F::NoLine,
-            _ if self.place == Place::Outside && LINE_LOST.contains(&cause) => F::NoLine,
+            27 | 34 if self.place == Place::External => F::NoLine,
+            _ if self.place == Place::External && CHANNEL_LOST_CAUSES.contains(&cause) => F::NoLine,
             // The phone does not exist, is off (27, set by its site's dial plan), or immediately
             // reports itself unavailable (19).
             1 | 3 | 19 | 20 | 27 => F::AgentPhoneOff,
             // The inter-site trunk is full or has failed. Other causes concern only this phone, not
             // its whole site.
             34 if self.place == Place::Far => F::AgentSiteUnreachable,
-            _ if self.place == Place::Far && LINE_LOST.contains(&cause) => F::AgentSiteUnreachable,
+            _ if self.place == Place::Far && CHANNEL_LOST_CAUSES.contains(&cause) => {
+                F::AgentSiteUnreachable
+            }
             _ => F::AgentPhoneOff,
         }
     }
@@ -39,7 +41,7 @@ impl Leg {
     /// ring.
     pub fn unreachable(&self) -> stored::BridgeFailure {
         match self.place {
-            Place::Outside => stored::BridgeFailure::NoLine,
+            Place::External => stored::BridgeFailure::NoLine,
             Place::Far => stored::BridgeFailure::AgentSiteUnreachable,
             Place::Here => stored::BridgeFailure::AgentPhoneOff,
         }
@@ -55,12 +57,12 @@ pub(super) fn shown(end: stored::OfferEnd) -> u32 {
 }
 
 /// Returns the failure for the cause with which a call to a customer ended.
-pub(super) fn why_of_customer(cause: u32) -> stored::BridgeFailure {
+pub(super) fn customer_failure(cause: u32) -> stored::BridgeFailure {
     use stored::BridgeFailure as F;
     match cause {
         17 => F::CustomerBusy,
         1 | 3 | 22 | 28 => F::CustomerWrongNumber,
-        MISSED | 27 | 34 | 38 | 41 | 42 | 44 => F::NoLine,
+        CAUSE_UNOBSERVED | 27 | 34 | 38 | 41 | 42 | 44 => F::NoLine,
         _ => F::CustomerNoAnswer,
     }
 }

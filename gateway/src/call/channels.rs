@@ -5,13 +5,13 @@ use std::time::Duration;
 use proto::stored::v1 as stored;
 
 use super::customer::Customer;
-use super::leg::{Agreed, Place, Stage};
-use super::{Alarm, Asked, Call, SILENT_FOR};
+use super::leg::{AcceptStage, Place, Stage};
+use super::{Alarm, Asked, Call, NO_RING_TIMEOUT};
 use crate::ari::Request;
 use crate::ari::cause::{ANSWERED_ELSEWHERE, NORMAL};
 
 /// Maximum ring time. Offers last at most 10 minutes.
-const RING_AT_MOST: Duration = Duration::from_secs(600);
+const RING_TIME_MAX: Duration = Duration::from_secs(600);
 
 impl Call {
     /// Handles the response to a request.
@@ -19,13 +19,15 @@ impl Call {
         let is_done = (200..300).contains(&status);
         match asked {
             Asked::Nothing => {}
-            Asked::Recording => self.recording_begun(status),
+            Asked::Recording => self.on_record_response(status),
             // The channel was created before a restart, or requested twice.
             Asked::Line(_) | Asked::Customer | Asked::Listener(_) if status == 409 => {}
-            Asked::Line(token) if !is_done => self.no_line(token),
-            Asked::Customer if !is_done => self.customer_not_called(stored::BridgeFailure::NoLine),
+            Asked::Line(token) if !is_done => self.on_no_channel(token),
+            Asked::Customer if !is_done => {
+                self.on_customer_unreachable(stored::BridgeFailure::NoLine)
+            }
             Asked::Joined(token) => self.joined(token, is_done),
-            Asked::Listener(number) if !is_done => self.listener_not_called(number),
+            Asked::Listener(number) if !is_done => self.on_listener_dial_failed(number),
             Asked::Line(_) | Asked::Customer | Asked::Listener(_) => {}
         }
     }
@@ -33,14 +35,14 @@ impl Call {
     /// Handles a channel created by this call entering the application: dials it, or hangs it up if
     /// no longer needed.
     pub fn started(&mut self, channel: &str) {
-        if !self.owns(channel) {
+        if !self.owns_channel(channel) {
             return self.ask(Request::hang_up(channel, ANSWERED_ELSEWHERE));
         }
         if self.customer.is_called(channel) {
             let patience = self.shared.config.phones.ring_customers_for;
             return self.ask(Request::dial(channel, patience));
         }
-        if self.listener_started(channel) {
+        if self.on_listener_started(channel) {
             return;
         }
         let phones = &self.shared.config.phones;
@@ -52,13 +54,13 @@ impl Call {
         // If answering accepts the offer, the phone rings until the cluster ends the offer.
         let patience = match leg.outsider() {
             Some(_) => ring_customers_for,
-            None if leg.agreed == Agreed::Nothing => RING_AT_MOST,
+            None if leg.agreed == AcceptStage::Nothing => RING_TIME_MAX,
             None => ring_for,
         };
         let (token, place) = (leg.token, leg.place);
         self.ask(Request::dial(channel, patience));
-        if place != Place::Outside {
-            self.wake(SILENT_FOR, Alarm::Silent(token));
+        if place != Place::External {
+            self.wake(NO_RING_TIMEOUT, Alarm::Silent(token));
         }
     }
 
@@ -66,12 +68,12 @@ impl Call {
     pub fn changed(&mut self, channel: &str, is_up: bool) {
         if self.customer.is_called(channel) {
             if is_up {
-                self.customer_is_called();
+                self.on_customer_answered();
             }
             return;
         }
-        self.listener_rings(channel);
-        if is_up && self.listener_is_up(channel) {
+        self.on_listener_ringing(channel);
+        if is_up && self.on_listener_answered(channel) {
             return;
         }
         let Some(leg) = self.leg_mut(channel) else { return };
@@ -85,15 +87,15 @@ impl Call {
             return;
         }
         leg.stage = Stage::Up;
-        self.picked_up(channel);
+        self.on_phone_answered(channel);
     }
 
     /// Handles a channel that has ended or left the application.
     pub fn gone(&mut self, channel: &str, cause: u32) {
         if self.customer.channel() == Some(channel) {
-            self.customer_gone(cause);
-        } else if !self.listener_gone(channel, cause) {
-            self.leg_gone(channel, cause);
+            self.on_customer_gone(cause);
+        } else if !self.on_listener_gone(channel, cause) {
+            self.on_leg_gone(channel, cause);
         }
         self.there.forget(channel);
     }

@@ -17,9 +17,9 @@
 //! state is derived. [`Call::arrange`] runs after each event. It also recovers from lost requests
 //! and takes over from a previous connector.
 
-use super::customer::{TALKS_ALONE_FOR, WAITS_ALONE_FOR};
+use super::customer::{UNATTENDED_TALK_MAX, UNATTENDED_WAIT_MAX};
 use super::leg::{Leg, Stage};
-use super::there::Sound;
+use super::there::ChannelAudio;
 use super::{Asked, Call, Inventory};
 use crate::ari::{Bridge, Channel, Request};
 
@@ -67,19 +67,23 @@ impl Call {
     }
 
     /// Returns the audio that each channel should play. Omitted channels are left unchanged.
-    fn sounds(&self, room: &[String]) -> Vec<(String, Sound)> {
+    fn sounds(&self, room: &[String]) -> Vec<(String, ChannelAudio)> {
         let agent = self.leg.as_ref().map(|leg| leg.channel.clone());
         let mut sounds = Vec::new();
         if let Some(line) = self.line() {
             let talks = room.contains(&line);
             let customers = match &agent {
-                _ if !talks => self.may_hear_music().then_some(Sound::Music),
-                Some(agent) => self.hold_by(agent, &line),
-                None => Some(Sound::Silence),
+                _ if !talks => self.can_play_music().then_some(ChannelAudio::Music),
+                Some(agent) => self.audio_for_hold(agent, &line),
+                None => Some(ChannelAudio::Silence),
             };
             // While the customer is being dialled, the agent hears ringback.
             if let Some(agent) = agent {
-                let agents = if talks { self.hold_by(&line, &agent) } else { Some(Sound::Silence) };
+                let agents = if talks {
+                    self.audio_for_hold(&line, &agent)
+                } else {
+                    Some(ChannelAudio::Silence)
+                };
                 sounds.push((agent, agents));
             }
             sounds.push((line, customers));
@@ -87,7 +91,7 @@ impl Call {
         for consult in self.consults.values() {
             if let Some(leg) = consult.leg.as_ref().filter(|leg| leg.is_ready()) {
                 let is_held = consult.with == With::Nobody;
-                let sound = if is_held { Sound::Music } else { Sound::Silence };
+                let sound = if is_held { ChannelAudio::Music } else { ChannelAudio::Silence };
                 sounds.push((leg.channel.clone(), Some(sound)));
             }
         }
@@ -103,25 +107,26 @@ impl Call {
         // Stop audio first: music and announcements would continue under the conversation, and
         // Asterisk does nothing else with a channel while it plays a tone.
         for (line, sound) in &sounds {
-            self.end_sound(line, sound);
+            self.stop_audio(line, sound);
         }
         // The connector may exit at any time, so extend the call's time limit before bridging.
-        if let Some(line) = self.line().filter(|_| self.may_hear_music()) {
-            let limit = if room.contains(&line) { TALKS_ALONE_FOR } else { WAITS_ALONE_FOR };
+        if let Some(line) = self.line().filter(|_| self.can_play_music()) {
+            let limit =
+                if room.contains(&line) { UNATTENDED_TALK_MAX } else { UNATTENDED_WAIT_MAX };
             if self.there.line(&line).limit != Some(limit) {
                 self.end_after(limit);
             }
         }
-        self.fill(&room);
+        self.bridge_channels(&room);
         for request in std::mem::take(&mut self.over) {
             self.ask(request);
         }
         for (line, sound) in sounds {
-            self.begin_sound(&line, sound);
+            self.start_audio(&line, sound);
         }
         // Asterisk's list may predate a new bridge. Other requests are safe to repeat.
         self.there.is_in_doubt &= self.made == made_before;
-        self.plan_announcement();
+        self.schedule_announcement();
     }
 
     /// Bridges the channels in `room`.
@@ -129,7 +134,7 @@ impl Call {
     /// Each pair gets a new bridge, since each bridge is one part of the recording. Old bridges are
     /// destroyed last, so that Asterisk moves the channels itself. Otherwise it would report a
     /// channel as being in the new bridge while still leaving the old one.
-    fn fill(&mut self, room: &[String]) {
+    fn bridge_channels(&mut self, room: &[String]) {
         if self.recorded().is_some() && self.line().is_none_or(|line| !room.contains(&line)) {
             self.stop_recording();
         }
@@ -138,11 +143,11 @@ impl Call {
         let mut before = std::mem::take(&mut self.there.bridges);
         match before.iter().position(has_core).filter(|_| !core.is_empty()) {
             Some(at) => self.there.bridges.push(before.remove(at)),
-            None if core.len() == 2 => self.open(core),
+            None if core.len() == 2 => self.open_bridge(core),
             None => {}
         }
         if let Some(Bridge { id, channels }) = self.there.bridges.pop() {
-            let members: Vec<_> = room.iter().cloned().chain(self.supervisors()).collect();
+            let members: Vec<_> = room.iter().cloned().chain(self.barging_channels()).collect();
             for line in channels.iter().filter(|line| !members.contains(line)) {
                 self.ask(Request::part(&id, line));
             }
@@ -153,12 +158,12 @@ impl Call {
             self.there.bridges.push(Bridge { id, channels: members });
         }
         for bridge in before {
-            self.ask(Request::end_bridge(&bridge.id));
+            self.ask(Request::destroy_bridge(&bridge.id));
         }
     }
 
     /// Connects two parties in a new bridge.
-    fn open(&mut self, core: &[String]) {
+    fn open_bridge(&mut self, core: &[String]) {
         let dials = self.leg.as_ref().filter(|leg| leg.stage == Stage::Dials);
         if let Some(phone) = dials.map(|leg| leg.channel.clone()) {
             self.ask(Request::answer(&phone));
@@ -183,43 +188,45 @@ impl Call {
             asked = Asked::Joined(leg.token);
         }
         let lines: Vec<&str> = lines.iter().map(String::as_str).collect();
-        self.ask_and_hear(Request::join(bridge, &lines), asked);
+        self.request_with_reply(Request::join(bridge, &lines), asked);
         asked
     }
 
     /// Stops a channel's current audio if it differs from `wanted`.
-    pub(super) fn end_sound(&mut self, line: &str, wanted: &Sound) {
+    pub(super) fn stop_audio(&mut self, line: &str, wanted: &ChannelAudio) {
         let plays = self.there.sound(line);
         match (&plays, wanted) {
             (plays, wanted) if plays == wanted => return,
-            (Sound::Silence, _) | (Sound::Announcement(_), Sound::Music) => return,
+            (ChannelAudio::Silence, _) | (ChannelAudio::Announcement(_), ChannelAudio::Music) => {
+                return;
+            }
             // Starting music replaces whatever may be playing.
-            (Sound::Unknown, Sound::Music | Sound::HoldMusic) => {}
+            (ChannelAudio::Unknown, ChannelAudio::Music | ChannelAudio::HoldMusic) => {}
             // An unanswered channel hears nothing in a bridge.
-            (Sound::Ringing, _) => self.ask(Request::answer(line)),
-            (Sound::Tone(playback), _) => self.ask(Request::stop_playing(playback)),
-            (Sound::Announcement(playback), _) => {
+            (ChannelAudio::Ringing, _) => self.ask(Request::answer(line)),
+            (ChannelAudio::Tone(playback), _) => self.ask(Request::stop_playing(playback)),
+            (ChannelAudio::Announcement(playback), _) => {
                 self.ask(Request::stop_playing(playback));
                 self.ask(Request::stop_music(line));
             }
-            (Sound::Music | Sound::HoldMusic | Sound::Unknown, _) => {
+            (ChannelAudio::Music | ChannelAudio::HoldMusic | ChannelAudio::Unknown, _) => {
                 self.ask(Request::stop_music(line));
                 if !self.there.is_alone(line) {
-                    self.end_music_again_soon();
+                    self.schedule_music_stop_retry();
                 }
             }
         }
-        self.there.line(line).sound = Sound::Silence;
+        self.there.line(line).sound = ChannelAudio::Silence;
     }
 
-    fn begin_sound(&mut self, line: &str, sound: Sound) {
+    fn start_audio(&mut self, line: &str, sound: ChannelAudio) {
         let class = match sound {
-            Sound::Music => self.shared.config.waiting.music.clone(),
+            ChannelAudio::Music => self.shared.config.waiting.music.clone(),
             // Use the channel's own music class, as Asterisk would.
-            Sound::HoldMusic => String::new(),
+            ChannelAudio::HoldMusic => String::new(),
             _ => return,
         };
-        if self.there.sound(line) == Sound::Silence {
+        if self.there.sound(line) == ChannelAudio::Silence {
             self.ask(Request::music(line, &class));
             self.there.line(line).sound = sound;
         }
@@ -230,7 +237,7 @@ impl Call {
     /// Updates bridge membership from Asterisk's inventory, which does not show which channels play
     /// music.
     pub(super) fn see(&mut self, list: &Inventory) {
-        let own: Vec<_> = self.lines().into_iter().chain(self.supervisors()).collect();
+        let own: Vec<_> = self.lines().into_iter().chain(self.barging_channels()).collect();
         let of_call = |bridge: &Bridge| {
             let channels: Vec<_> = own.iter().filter(|line| bridge.has(line)).cloned().collect();
             (!channels.is_empty()).then(|| Bridge { id: bridge.id.clone(), channels })
@@ -240,25 +247,27 @@ impl Call {
         let held = self.consults.values().filter(|consult| consult.with == With::Nobody);
         let held = held.filter_map(|consult| Some(consult.leg.as_ref()?.channel.clone()));
         for line in held.collect::<Vec<_>>() {
-            self.there.line(&line).sound = Sound::Unknown;
+            self.there.line(&line).sound = ChannelAudio::Unknown;
         }
         let Some(line) = self.line().filter(|line| self.there.is_alone(line)) else { return };
         // An announcement may have ended, and music may never have started.
         self.arrival.announcement = 0;
-        if let Sound::Announcement(_) = self.there.sound(&line) {
-            return self.end_sound(&line, &Sound::Silence);
+        if let ChannelAudio::Announcement(_) = self.there.sound(&line) {
+            return self.stop_audio(&line, &ChannelAudio::Silence);
         }
         let is_up = list.channels.get(&line).is_some_and(Channel::is_up);
-        self.there.line(&line).sound = if is_up { Sound::Unknown } else { Sound::Ringing };
+        self.there.line(&line).sound =
+            if is_up { ChannelAudio::Unknown } else { ChannelAudio::Ringing };
     }
 
     /// Resets agents who should be in the room but whose join request was lost, so that they are
     /// bridged as if for the first time.
-    pub(super) fn connect_again(&mut self) {
+    pub(super) fn reset_lost_joins(&mut self) {
         let room = self.room();
         let there = std::mem::take(&mut self.there);
         let is_lost = |leg: &&mut Leg| {
-            let is_apart = room.iter().take(2).any(|line| !there.are_together(&leg.channel, line));
+            let is_apart =
+                room.iter().take(2).any(|line| !there.is_bridged_with(&leg.channel, line));
             leg.stage == Stage::Talks && room.len() > 1 && room.contains(&leg.channel) && is_apart
         };
         self.legs_mut().filter(is_lost).for_each(|leg| leg.stage = Stage::Up);

@@ -20,7 +20,7 @@ use crate::ari::cause::{ANSWERED_ELSEWHERE, NORMAL};
 /// A consultation with a colleague or an external party.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Consult {
-    pub whom: Whom,
+    pub whom: ConsultedParty,
     /// The leg to the consulted party.
     pub leg: Option<Leg>,
     pub with: With,
@@ -28,14 +28,14 @@ pub(super) struct Consult {
 
 /// The consulted party.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum Whom {
+pub(super) enum ConsultedParty {
     /// A colleague at the site named by the latest offer.
     Colleague { site: String },
     /// An external party, dialled under this offer.
     Outsider { offer: Option<u64> },
 }
 
-impl Default for Whom {
+impl Default for ConsultedParty {
     fn default() -> Self {
         Self::Colleague { site: String::new() }
     }
@@ -43,19 +43,19 @@ impl Default for Whom {
 
 impl Call {
     pub(super) fn consult_started(&mut self, contact: String) {
-        self.acts.push(Act::OwnContact(contact.clone()));
+        self.acts.push(Act::RouteContactEvents(contact.clone()));
         self.consults.entry(contact).or_default();
     }
 
     /// Restores a consultation whose colleague was rung by a previous connector.
-    pub(super) fn found_question(&mut self, contact: &str, leg: Leg, with: With) {
-        self.acts.push(Act::OwnContact(contact.to_owned()));
+    pub(super) fn restore_consultation(&mut self, contact: &str, leg: Leg, with: With) {
+        self.acts.push(Act::RouteContactEvents(contact.to_owned()));
         let consult = Consult { leg: Some(leg), with, ..Consult::default() };
         self.consults.insert(contact.to_owned(), consult);
     }
 
     /// Applies the cluster's verdict on a consultation, after events may have been missed.
-    pub fn judge_question(&mut self, contact: &str, verdict: Verdict) {
+    pub fn apply_consult_verdict(&mut self, contact: &str, verdict: Verdict) {
         let leg = self.consult_leg(contact).map(|leg| (leg.token, leg.stage));
         let contact = contact.to_owned();
         match (verdict, leg) {
@@ -70,7 +70,7 @@ impl Call {
             }
             // The consultation was offered to another colleague, and this connector missed the
             // event.
-            (Verdict::WithAgent(OfferToken(token)), _) => self.is_to_hear(token, contact),
+            (Verdict::WithAgent(OfferToken(token)), _) => self.await_offer_event(token, contact),
             // The consultation has ended or has not been offered yet.
             _ => {}
         }
@@ -81,18 +81,18 @@ impl Call {
 
     /// Hangs up the colleague's leg for this offer.
     pub(super) fn drop_colleague(&mut self, token: u64, cause: u32) {
-        if let Some((_, leg)) = self.take_asked(token) {
+        if let Some((_, leg)) = self.take_consult_leg(token) {
             self.hang_up_leg(leg, cause);
         }
     }
 
-    pub(super) fn consult_happened(&mut self, contact: &str, event: Happened) {
+    pub(super) fn on_consult_event(&mut self, contact: &str, event: Happened) {
         match event {
             Happened::Enqueued(new) if new.channel() == stored::Channel::Outgoing => {
-                self.consult(contact).whom = Whom::Outsider { offer: None };
+                self.consult(contact).whom = ConsultedParty::Outsider { offer: None };
             }
             Happened::Offered(offered) => {
-                if let Whom::Colleague { site } = &mut self.consult(contact).whom {
+                if let ConsultedParty::Colleague { site } = &mut self.consult(contact).whom {
                     *site = offered.site;
                 }
             }
@@ -100,7 +100,7 @@ impl Call {
                 self.ring_colleague(contact, token, &agent, &phone, answers);
             }
             Happened::Accepted(Accepted { token, agent }) => {
-                let Whom::Colleague { site } = self.consult(contact).whom.clone() else {
+                let ConsultedParty::Colleague { site } = self.consult(contact).whom.clone() else {
                     return self.ask_outside(contact, token);
                 };
                 let phone = stored::Phone { name: agent.clone(), site };
@@ -156,7 +156,7 @@ impl Call {
     }
 
     /// Like [`asked`](Self::asked), but removes the leg from the consultation.
-    pub(super) fn take_asked(&mut self, token: u64) -> Option<(String, Leg)> {
+    pub(super) fn take_consult_leg(&mut self, token: u64) -> Option<(String, Leg)> {
         self.consults.iter_mut().find_map(|(contact, consult)| {
             let leg = consult.leg.take_if(|leg| leg.token == token)?;
             Some((contact.clone(), leg))
@@ -168,10 +168,12 @@ impl Call {
         self.asked(token).is_some_and(|(_, leg)| leg.was_connected())
     }
 
-    pub(super) fn colleague_gone(&mut self, channel: &str, cause: u32) {
+    pub(super) fn on_colleague_gone(&mut self, channel: &str, cause: u32) {
         let mut asked = self.consults.values().filter_map(|consult| consult.leg.as_ref());
         let token = asked.find(|leg| leg.channel == channel).map(|leg| leg.token);
-        let Some((contact, leg)) = token.and_then(|token| self.take_asked(token)) else { return };
+        let Some((contact, leg)) = token.and_then(|token| self.take_consult_leg(token)) else {
+            return;
+        };
         if leg.is_ready() {
             let token = leg.token;
             self.acts.push(Act::Work(work::Command::End(work::End { contact, token })));
@@ -182,7 +184,7 @@ impl Call {
 
     /// Ends all consultations when the agent loses the customer. Otherwise the cluster would count
     /// the colleagues as busy, or ring others.
-    pub(super) fn end_questions(&mut self) {
+    pub(super) fn end_consultations(&mut self) {
         for (contact, consult) in std::mem::take(&mut self.consults) {
             if let Some(leg) = consult.leg {
                 self.hang_up_leg(leg, ANSWERED_ELSEWHERE);
@@ -195,7 +197,7 @@ impl Call {
 
     /// Keeps the consulted colleague's leg as the spare during a transfer, since that colleague may
     /// get the customer.
-    pub(super) fn keep_spare(&mut self) {
+    pub(super) fn keep_spare_leg(&mut self) {
         let talks = |leg: &Leg| leg.stage == Stage::Talks && leg.outsider().is_none();
         let mut asked = self.consults.values_mut().filter(|consult| consult.with != With::Nobody);
         let Some(consult) = asked.find(|consult| consult.leg.as_ref().is_some_and(talks)) else {
@@ -207,7 +209,7 @@ impl Call {
     }
 
     /// Hangs up the spare leg, as when the customer goes to another agent.
-    pub(super) fn drop_spare(&mut self) {
+    pub(super) fn drop_spare_leg(&mut self) {
         if let Some(spare) = self.spare.take() {
             self.hang_up_leg(spare, NORMAL);
         }

@@ -5,8 +5,8 @@ use std::time::Duration;
 use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command::{Command, HangUp};
 
-use super::causes::why_of_customer;
-use super::there::Sound;
+use super::causes::customer_failure;
+use super::there::ChannelAudio;
 use super::{Act, Alarm, Call, Course, Standing};
 use crate::ari::Request;
 use crate::ari::cause::NORMAL;
@@ -67,7 +67,7 @@ impl Call {
 
     /// Switches to `line`, which replaces the caller's channel when the caller connects the person
     /// on whose behalf they called.
-    pub fn caller_is_at(&mut self, line: &str) {
+    pub fn replace_caller_channel(&mut self, line: &str) {
         let Customer::Here { channel, by } = &mut self.customer else { return };
         self.there.replace(channel, line);
         // Any hold was by the original caller's phone.
@@ -84,8 +84,9 @@ impl Call {
 
     /// Returns whether the call may be answered to play music: it is queued, or has waited long
     /// enough for the cluster.
-    pub(super) fn may_hear_music(&self) -> bool {
-        let rings = || self.line().is_some_and(|line| self.there.sound(&line) == Sound::Ringing);
+    pub(super) fn can_play_music(&self) -> bool {
+        let rings =
+            || self.line().is_some_and(|line| self.there.sound(&line) == ChannelAudio::Ringing);
         match self.standing {
             Standing::Arriving => false,
             Standing::Unknown => !rings(),
@@ -94,17 +95,17 @@ impl Call {
     }
 
     /// Returns whether the customer hears queue music rather than an announcement.
-    pub(super) fn hears_music(&self) -> bool {
-        self.line().is_some_and(|line| self.there.sound(&line) == Sound::Music)
+    pub(super) fn is_playing_queue_music(&self) -> bool {
+        self.line().is_some_and(|line| self.there.sound(&line) == ChannelAudio::Music)
     }
 
     /// Renews the time limit for which the call survives without a connector. Waiting callers also
     /// depend on the cluster, so their limit is not renewed while it is unreachable.
-    pub fn renew_limit(&mut self, cluster_answers: bool) {
+    pub fn renew_time_limit(&mut self, cluster_answers: bool) {
         if self.line().is_some_and(|line| self.there.bridge_of(&line).is_some()) {
-            self.end_after(TALKS_ALONE_FOR);
-        } else if cluster_answers && self.hears_music() {
-            self.end_after(WAITS_ALONE_FOR);
+            self.end_after(UNATTENDED_TALK_MAX);
+        } else if cluster_answers && self.is_playing_queue_music() {
+            self.end_after(UNATTENDED_WAIT_MAX);
         }
     }
 
@@ -116,23 +117,23 @@ impl Call {
     }
 
     /// Returns the customer to the dial plan, which reads the outcome from `QC_OUTCOME`.
-    pub(super) fn let_go(&mut self, outcome: &str) {
+    pub(super) fn return_to_dialplan(&mut self, outcome: &str) {
         match std::mem::replace(&mut self.customer, Customer::Away) {
             Customer::Away => {}
             Customer::Called { channel } => self.over.push(Request::cancel(&channel, NORMAL)),
             Customer::Here { channel, by } => {
-                if let Sound::Announcement(playback) = self.there.sound(&channel) {
+                if let ChannelAudio::Announcement(playback) = self.there.sound(&channel) {
                     self.over.push(Request::stop_playing(&playback));
                 }
                 self.there.forget(&channel);
                 self.over.extend([
                     Request::stop_music(&channel),
-                    Request::end_after(&channel, TALKS_ALONE_FOR),
+                    Request::end_after(&channel, UNATTENDED_TALK_MAX),
                     Request::set(&channel, "QC_OUTCOME", outcome),
                     match by {
                         By::Calling => Request::go_on(&channel),
                         By::Connected | By::Called => {
-                            Request::go_on_at(&channel, OUTCOMES, outcome)
+                            Request::continue_in_dialplan(&channel, OUTCOME_CONTEXT, outcome)
                         }
                     },
                 ]);
@@ -140,22 +141,22 @@ impl Call {
         }
     }
 
-    pub(super) fn customer_gone(&mut self, cause: u32) {
+    pub(super) fn on_customer_gone(&mut self, cause: u32) {
         if let Customer::Called { .. } = self.customer {
-            return self.customer_not_called(why_of_customer(cause));
+            return self.on_customer_unreachable(customer_failure(cause));
         }
         self.customer = Customer::Away;
         self.drop_agents();
-        self.owe_hang_up();
+        self.report_hang_up();
     }
 
     /// Reports the customer's hang-up. The command is retried until the cluster has it.
-    pub(super) fn owe_hang_up(&mut self) {
+    pub(super) fn report_hang_up(&mut self) {
         self.tell(Command::HangUp(HangUp { contact: self.contact.clone() }));
     }
 
     /// Returns whether the customer has hung up and is not waiting for a callback.
-    pub(super) fn owes_hang_up(&self) -> bool {
+    pub(super) fn is_hang_up_due(&self) -> bool {
         self.customer == Customer::Away && self.course == Course::Waits
     }
 
@@ -168,28 +169,33 @@ impl Call {
 
     /// Handles the cluster not reporting the next step in time after the agent's leg ended. Returns
     /// the customer to the dial plan rather than leaving them in silence.
-    pub(super) fn not_parted(&mut self) {
+    pub(super) fn on_release_timeout(&mut self) {
         if self.leg.as_ref().is_none_or(|leg| !leg.is_over()) {
             return;
         }
         // In a conference, the customer and the colleague continue talking.
         if self.is_conference() {
-            return self.await_parting();
+            return self.start_release_timer();
         }
         self.drop_agents();
-        self.let_go("handled");
+        self.return_to_dialplan("handled");
         // The agent's `End` may have been rejected because it arrived before the cluster knew of
         // the conversation.
-        self.owe_hang_up();
+        self.report_hang_up();
     }
 
     /// Starts the timeout for the cluster to report what follows a conversation.
-    pub(super) fn await_parting(&mut self) {
-        self.wake(PARTED_WITHIN, Alarm::Parted);
+    pub(super) fn start_release_timer(&mut self) {
+        self.wake(RELEASE_TIMEOUT, Alarm::Parted);
     }
 
     /// Reports to the cluster why an offer failed.
-    pub(super) fn tell_failure(&mut self, contact: &str, token: u64, why: stored::BridgeFailure) {
+    pub(super) fn report_offer_failure(
+        &mut self,
+        contact: &str,
+        token: u64,
+        why: stored::BridgeFailure,
+    ) {
         let (contact, why) = (contact.to_owned(), why.into());
         self.tell(Command::BridgeFailedBecause(stored::contact_command::BridgeFailedBecause {
             contact,
@@ -201,11 +207,11 @@ impl Call {
 
 /// How long a caller hears music after the connector or the cluster stops responding. The dial plan
 /// then continues.
-pub(super) const WAITS_ALONE_FOR: Duration = Duration::from_secs(600);
+pub(super) const UNATTENDED_WAIT_MAX: Duration = Duration::from_secs(600);
 /// How long a conversation survives without a connector. Matches the limit in the dial plan.
-pub(super) const TALKS_ALONE_FOR: Duration = Duration::from_secs(43_200);
+pub(super) const UNATTENDED_TALK_MAX: Duration = Duration::from_secs(43_200);
 /// The dial-plan context with one extension for each outcome.
-const OUTCOMES: &str = "quorumcall-outcome";
+const OUTCOME_CONTEXT: &str = "quorumcall-outcome";
 /// Timeout for the cluster to report what follows a conversation. Long enough for a leader
 /// election.
-const PARTED_WITHIN: Duration = Duration::from_secs(2);
+const RELEASE_TIMEOUT: Duration = Duration::from_secs(2);

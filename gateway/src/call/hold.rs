@@ -14,12 +14,12 @@ use proto::stored::v1::work_command as work;
 
 use super::comparison::With;
 use super::leg::{Leg, Stage};
-use super::there::Sound;
+use super::there::ChannelAudio;
 use super::{Act, Alarm, Call};
 use crate::ari::Request;
 
 /// Delay after which even a loaded Asterisk has finished sending its current frame of music.
-const MUSIC_ENDS_AGAIN_AFTER: Duration = Duration::from_millis(250);
+const MUSIC_STOP_RETRY_DELAY: Duration = Duration::from_millis(250);
 
 /// The customer's hold state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -44,7 +44,7 @@ impl Hold {
 
 impl Call {
     /// Handles a phone holding or retrieving the other party.
-    pub fn phone_holds(&mut self, channel: &str, holds: bool) {
+    pub fn on_phone_hold(&mut self, channel: &str, holds: bool) {
         let is_customers = self.has_line(channel);
         let is_agents = |leg: &&mut Leg| leg.channel == channel && leg.was_connected();
         let leg = self.leg.as_mut().filter(is_agents);
@@ -72,30 +72,30 @@ impl Call {
 
     /// Returns what `line` should play, given the hold state of `phone`. Returns `None`, for no
     /// change, until Asterisk has reported that state.
-    pub(super) fn hold_by(&self, phone: &str, line: &str) -> Option<Sound> {
+    pub(super) fn audio_for_hold(&self, phone: &str, line: &str) -> Option<ChannelAudio> {
         match self.there.holds(phone) {
-            None if self.there.are_together(phone, line) => None,
-            Some(true) if self.needs_hold_music() => Some(Sound::HoldMusic),
-            _ => Some(Sound::Silence),
+            None if self.there.is_bridged_with(phone, line) => None,
+            Some(true) if self.needs_hold_music() => Some(ChannelAudio::HoldMusic),
+            _ => Some(ChannelAudio::Silence),
         }
     }
 
     /// Schedules a second request to stop the music. Asterisk silently ignores a stop that arrives
     /// while it is sending a frame of music (`generator_force` in `channel.c`). This affects only
     /// bridged channels, which have their own thread.
-    pub(super) fn end_music_again_soon(&mut self) {
-        self.wake(MUSIC_ENDS_AGAIN_AFTER, Alarm::Music);
+    pub(super) fn schedule_music_stop_retry(&mut self) {
+        self.wake(MUSIC_STOP_RETRY_DELAY, Alarm::Music);
     }
 
     /// Stops the customer's and the agent's music again, unless that party has since been put on
     /// hold.
-    pub(super) fn end_music_again(&mut self) {
+    pub(super) fn retry_music_stop(&mut self) {
         let (Some(customer), Some(leg)) = (self.line(), &self.leg) else { return };
         let agent = leg.channel.clone();
         for (line, other) in [(&customer, &agent), (&agent, &customer)] {
             let talks =
-                self.there.are_together(line, other) && self.there.holds(other) != Some(true);
-            if talks && self.there.sound(line) == Sound::Silence {
+                self.there.is_bridged_with(line, other) && self.there.holds(other) != Some(true);
+            if talks && self.there.sound(line) == ChannelAudio::Silence {
                 self.ask(Request::stop_music(line));
             }
         }
@@ -104,29 +104,31 @@ impl Call {
     /// Returns whether a party held by a phone would hear silence: the conversation is recorded and
     /// has no other participants.
     fn needs_hold_music(&self) -> bool {
-        self.is_being_recorded() && !self.is_conference() && self.supervisors().next().is_none()
+        self.is_being_recorded()
+            && !self.is_conference()
+            && self.barging_channels().next().is_none()
     }
 
     /// Queries the hold state of both phones in a recorded conversation. A hold may have started or
     /// ended while no connector was running, and leftover music would mask a voice.
-    pub(super) fn check_hold(&mut self) {
+    pub(super) fn query_phone_holds(&mut self) {
         if self.recorded().is_none() {
             return;
         }
         if let (Some(line), Some(leg)) = (self.line(), &self.leg) {
             for line in [leg.channel.clone(), line] {
-                self.there.line(&line).sound = Sound::Unknown;
+                self.there.line(&line).sound = ChannelAudio::Unknown;
                 self.acts.push(Act::LookUpPhoneHold(line));
             }
         }
     }
 
     /// Handles Asterisk's response on whether the phone on `channel` has the other party on hold.
-    pub fn found_phone_hold(&mut self, channel: &str, holds: bool) {
+    pub fn on_phone_hold_state(&mut self, channel: &str, holds: bool) {
         // A newer event from the phone takes precedence, and the response must not end a desktop
         // hold.
         if self.there.holds(channel).is_none() && self.talk().is_some() {
-            self.phone_holds(channel, holds);
+            self.on_phone_hold(channel, holds);
         }
     }
 
@@ -149,7 +151,7 @@ impl Call {
 
     /// Handles the rejection of a phone's hold. If the customer is on hold nevertheless, the hold
     /// came from the desktop.
-    pub(super) fn not_held(&mut self, token: u64) {
+    pub(super) fn on_hold_rejected(&mut self, token: u64) {
         let holds = self.holds() == Some(true);
         if self.leg.as_ref().is_some_and(|leg| leg.token == token) {
             self.change_hold(|hold| match hold {

@@ -25,7 +25,7 @@ pub(super) enum Stage {
 
 /// How far the acceptance of an offer has progressed, in order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Agreed {
+pub(super) enum AcceptStage {
     /// Not accepted; answering the phone accepts the offer.
     Nothing,
     /// Accepted on the desktop; not yet confirmed by the cluster.
@@ -33,7 +33,7 @@ pub(super) enum Agreed {
     /// Confirmed by the cluster.
     Accepted,
     /// The cluster has also confirmed that the customer may be dialled for this offer.
-    MayCall,
+    DialAllowed,
 }
 
 /// The location of a phone.
@@ -44,12 +44,12 @@ pub(super) enum Place {
     /// On another site's PBX.
     Far,
     /// On the public network, where ringing takes longer to start.
-    Outside,
+    External,
 }
 
 /// The state of a transfer initiated from the phone.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Passing {
+pub(super) enum PhoneTransfer {
     No,
     /// The phone is waiting for the outcome.
     Asked,
@@ -68,13 +68,13 @@ pub(super) struct Leg {
     pub channel: String,
     /// The phone in `pjsip.conf`, or the trunk to it. Empty if unknown.
     pub endpoint: String,
-    pub agreed: Agreed,
+    pub agreed: AcceptStage,
     pub place: Place,
     pub stage: Stage,
     pub hold: Hold,
     /// Whether the phone is muted.
     pub is_muted: bool,
-    pub passing: Passing,
+    pub passing: PhoneTransfer,
 }
 
 impl Leg {
@@ -85,12 +85,12 @@ impl Leg {
             agent: agent.to_owned(),
             channel: channel.to_owned(),
             endpoint: String::new(),
-            agreed: Agreed::Nothing,
+            agreed: AcceptStage::Nothing,
             place: Place::Here,
             stage: Stage::Made,
             hold: Hold::No,
             is_muted: false,
-            passing: Passing::No,
+            passing: PhoneTransfer::No,
         }
     }
 
@@ -117,13 +117,13 @@ impl Leg {
 
     /// Returns whether the cluster has confirmed the acceptance.
     pub fn has_accepted(&self) -> bool {
-        self.agreed >= Agreed::Accepted
+        self.agreed >= AcceptStage::Accepted
     }
 
     /// Records the cluster's confirmation. Returns `true` if it is new.
     pub fn accept(&mut self) -> bool {
         let is_new = !self.has_accepted();
-        self.agreed = self.agreed.max(Agreed::Accepted);
+        self.agreed = self.agreed.max(AcceptStage::Accepted);
         is_new
     }
 }

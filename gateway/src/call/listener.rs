@@ -3,7 +3,7 @@
 use proto::stored::v1 as stored;
 use proto::stored::v1::contact_event::Overheard;
 
-use super::{Act, Asked, Asker, Call, MISSED};
+use super::{Act, Asked, Asker, CAUSE_UNOBSERVED, Call};
 use crate::ari::Request;
 use crate::ari::cause::NORMAL;
 
@@ -54,22 +54,22 @@ impl Call {
         self.acts.push(Act::Own(channel.clone()));
         let made = Request::create(&channel, &endpoint, &application, &args, None, &variables);
         let number = self.made;
-        self.ask_and_hear(made, Asked::Listener(number));
+        self.request_with_reply(made, Asked::Listener(number));
         let (ear, beep, bridge) = (None, None, None);
         let listener = Listener { number, asker, channel, how, ear, beep, bridge, is_up: false };
         self.listeners.push(listener);
     }
 
     /// Handles a failure to create the channel to a supervisor's phone.
-    pub(super) fn listener_not_called(&mut self, number: u32) {
+    pub(super) fn on_listener_dial_failed(&mut self, number: u32) {
         let found = self.listeners.iter().find(|listener| listener.number == number);
         if let Some(channel) = found.map(|listener| listener.channel.clone()) {
-            self.listener_gone(&channel, MISSED);
+            self.on_listener_gone(&channel, CAUSE_UNOBSERVED);
         }
     }
 
     /// Handles a supervisor's phone starting to ring.
-    pub(super) fn listener_rings(&mut self, channel: &str) {
+    pub(super) fn on_listener_ringing(&mut self, channel: &str) {
         let listener = self.listeners.iter_mut().find(|listener| listener.channel == channel);
         if let Some(told) = listener.and_then(|listener| listener.asker.rings()) {
             self.tell(told);
@@ -82,19 +82,19 @@ impl Call {
     }
 
     /// Returns the channels of barging supervisors.
-    pub(super) fn supervisors(&self) -> impl Iterator<Item = String> {
+    pub(super) fn barging_channels(&self) -> impl Iterator<Item = String> {
         let talking = self.listeners.iter().filter(|listener| listener.talks());
         talking.map(|listener| listener.channel.clone())
     }
 
     /// Returns the bridges used for monitoring.
-    pub(super) fn ears(&self) -> impl Iterator<Item = &str> {
+    pub(super) fn monitor_bridges(&self) -> impl Iterator<Item = &str> {
         self.listeners.iter().filter_map(|listener| listener.bridge.as_deref())
     }
 
     /// Handles a supervisor's channel entering the application. Returns `false` for any other
     /// channel.
-    pub(super) fn listener_started(&mut self, channel: &str) -> bool {
+    pub(super) fn on_listener_started(&mut self, channel: &str) -> bool {
         let is_this = |l: &&Listener| l.channel == channel || l.ear.as_deref() == Some(channel);
         let Some(listener) = self.listeners.iter().find(is_this).cloned() else { return false };
         if listener.channel == channel {
@@ -107,7 +107,7 @@ impl Call {
             let beep = self.new_id("say");
             self.acts.push(Act::Own(beep.clone()));
             self.ask(Request::play(channel, &beep, &["sound:beep".to_owned()]));
-            if let Some(listener) = self.by_ear(channel) {
+            if let Some(listener) = self.listener_by_bridge(channel) {
                 listener.beep = Some(beep);
             }
         } else {
@@ -116,12 +116,12 @@ impl Call {
         true
     }
 
-    fn by_ear(&mut self, ear: &str) -> Option<&mut Listener> {
+    fn listener_by_bridge(&mut self, ear: &str) -> Option<&mut Listener> {
         self.listeners.iter_mut().find(|listener| listener.ear.as_deref() == Some(ear))
     }
 
     /// Handles the end of the agent's warning beep, and returns the snoop channel that played it.
-    pub(super) fn beeped(&mut self, playback: &str) -> Option<String> {
+    pub(super) fn on_beep_finished(&mut self, playback: &str) -> Option<String> {
         let is_this = |listener: &&mut Listener| listener.beep.as_deref() == Some(playback);
         let listener = self.listeners.iter_mut().find(is_this)?;
         listener.beep = None;
@@ -131,7 +131,10 @@ impl Call {
     /// Bridges a supervisor's phone with the snoop channel. Must not be called while a tone plays
     /// on that channel, since Asterisk would block until it ends.
     pub(super) fn listen(&mut self, ear: &str) {
-        let Some(Listener { channel: phone, how, .. }) = self.by_ear(ear).cloned() else { return };
+        let Some(Listener { channel: phone, how, .. }) = self.listener_by_bridge(ear).cloned()
+        else {
+            return;
+        };
         let bridge = self.new_id("ear");
         self.ask(Request::bridge(&bridge));
         // A snoop channel that can play the beep to the agent would also carry the supervisor's
@@ -143,13 +146,13 @@ impl Call {
         } else {
             self.ask(Request::join(&bridge, &[ear, &phone]));
         }
-        if let Some(listener) = self.by_ear(ear) {
+        if let Some(listener) = self.listener_by_bridge(ear) {
             listener.bridge = Some(bridge);
         }
     }
 
     /// Handles a supervisor answering. Returns `false` if `channel` is not a supervisor's.
-    pub(super) fn listener_is_up(&mut self, channel: &str) -> bool {
+    pub(super) fn on_listener_answered(&mut self, channel: &str) -> bool {
         let Some(at) = self.listeners.iter().position(|l| l.channel == channel) else {
             return false;
         };
@@ -179,11 +182,11 @@ impl Call {
     }
 
     /// Handles the end of a supervisor's channel. Returns `false` for any other channel.
-    pub(super) fn listener_gone(&mut self, channel: &str, cause: u32) -> bool {
+    pub(super) fn on_listener_gone(&mut self, channel: &str, cause: u32) -> bool {
         let is_this = |l: &Listener| l.channel == channel || l.ear.as_deref() == Some(channel);
         let Some(at) = self.listeners.iter().position(is_this) else { return false };
         let mut listener = self.listeners.remove(at);
-        if let Some(told) = listener.asker.has_no_line(cause) {
+        if let Some(told) = listener.asker.on_channel_ended(cause) {
             self.tell(told);
         }
         self.hang_up_listener(listener);
@@ -197,7 +200,7 @@ impl Call {
     }
 
     fn hang_up_listener(&mut self, listener: Listener) {
-        self.over.extend(listener.bridge.as_deref().map(Request::end_bridge));
+        self.over.extend(listener.bridge.as_deref().map(Request::destroy_bridge));
         for line in std::iter::once(listener.channel).chain(listener.ear) {
             self.there.forget(&line);
             self.over.push(Request::hang_up(&line, NORMAL));

@@ -62,7 +62,7 @@ use crate::config::Config;
 
 use consult::Consult;
 use customer::Customer;
-use leg::{Leg, Passing, Place};
+use leg::{Leg, PhoneTransfer, Place};
 use listener::Listener;
 use outgoing::Outgoing;
 use recording::Recording;
@@ -71,13 +71,13 @@ use there::There;
 pub use act::{Act, Alarm, Asked};
 pub use arrival::Arrival;
 pub use asker::Asker;
-pub use parting::PASSED_ON_WITHIN;
+pub use parting::TRANSFER_TIMEOUT;
 pub use recording::Part;
 pub use resume::Inventory;
 pub use waiting::QueueEstimate;
 
 /// Pseudo-cause for a channel that ended, or was never created, while Asterisk was unreachable.
-const MISSED: u32 = 0;
+const CAUSE_UNOBSERVED: u32 = 0;
 
 /// The state of the call's contact in the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -87,28 +87,28 @@ enum Standing {
     /// The enqueue was just submitted. The caller hears ringback.
     Arriving,
     /// The enqueue is still unanswered. The caller hears music.
-    Entering,
+    Enqueuing,
     /// The enqueue is still unanswered, but events for the contact have arrived.
     Heard,
     /// The cluster has the contact.
     In,
     /// The cluster has given up on the contact, but the conversation continues.
-    GivenUp,
+    Untracked,
 }
 
 impl Standing {
     fn is_in(self) -> bool {
-        matches!(self, Self::Heard | Self::In | Self::GivenUp)
+        matches!(self, Self::Heard | Self::In | Self::Untracked)
     }
 
-    fn is_entering(self) -> bool {
-        matches!(self, Self::Arriving | Self::Entering | Self::Heard)
+    fn is_enqueuing(self) -> bool {
+        matches!(self, Self::Arriving | Self::Enqueuing | Self::Heard)
     }
 
     /// Returns the state after the cluster has responded to the enqueue.
     fn answered(self) -> Self {
         match self {
-            Self::Arriving | Self::Entering => Self::Unknown,
+            Self::Arriving | Self::Enqueuing => Self::Unknown,
             Self::Heard => Self::In,
             other => other,
         }
@@ -140,12 +140,12 @@ impl Course {
 
 /// The confirmation that a call awaits from the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Awaits {
+enum PendingConfirmation {
     Nothing,
     /// A verdict: the cluster was unreachable and may have given up on the contact.
     Verdict,
     /// A verdict, and the agent hung up while no connector was running.
-    VerdictAlone,
+    VerdictAgentGone,
 }
 
 /// Data shared by all calls of a connector.
@@ -164,7 +164,7 @@ pub struct Call {
     arrival: Arrival,
     customer: Customer,
     standing: Standing,
-    awaits: Awaits,
+    awaits: PendingConfirmation,
     course: Course,
     /// The queue that rejected a callback request.
     no_callback: Option<String>,
@@ -200,7 +200,7 @@ impl Call {
             arrival,
             customer,
             standing: Standing::Unknown,
-            awaits: Awaits::Nothing,
+            awaits: PendingConfirmation::Nothing,
             course: Course::Waits,
             no_callback: None,
             leg: None,
@@ -243,17 +243,18 @@ impl Call {
     /// no transfer is in progress.
     pub fn ends_with(&self, line: &str) -> bool {
         let has_customer = |leg: &Leg| leg.channel == line && leg.was_connected();
-        let stays = |leg: &Leg| !matches!(leg.passing, Passing::Asked | Passing::Refused);
+        let stays =
+            |leg: &Leg| !matches!(leg.passing, PhoneTransfer::Asked | PhoneTransfer::Refused);
         self.leg.as_ref().is_some_and(|leg| has_customer(leg) && stays(leg))
     }
 
     /// Returns whether `line` leads to an agent's phone on another site's PBX.
-    pub fn has_far_phone(&self, line: &str) -> bool {
+    pub fn is_remote_phone(&self, line: &str) -> bool {
         self.leg.as_ref().is_some_and(|leg| leg.channel == line && leg.place == Place::Far)
     }
 
     /// Returns whether the caller is on the line from this phone or trunk.
-    pub fn is_from(&self, endpoint: &str) -> bool {
+    pub fn is_from_endpoint(&self, endpoint: &str) -> bool {
         matches!(self.customer, Customer::Here { .. }) && self.arrival.endpoint == endpoint
     }
 
@@ -261,12 +262,12 @@ impl Call {
         self.acts.push(Act::Ask(request, Asked::Nothing));
     }
 
-    fn ask_and_hear(&mut self, request: Request, asked: Asked) {
+    fn request_with_reply(&mut self, request: Request, asked: Asked) {
         self.acts.push(Act::Ask(request, asked));
     }
 
     fn tell(&mut self, command: Command) {
-        self.acts.push(Act::Tell(command));
+        self.acts.push(Act::Submit(command));
     }
 
     fn wake(&mut self, after: Duration, alarm: Alarm) {
@@ -286,11 +287,11 @@ impl Call {
     pub fn happened(&mut self, contact: &str, event: Happened) {
         self.is_heard(&event);
         if contact != self.contact {
-            return self.consult_happened(contact, event);
+            return self.on_consult_event(contact, event);
         }
         // Any event shows that the cluster has the contact.
         if !self.standing.is_in() {
-            self.came_in();
+            self.mark_enqueued();
         }
         match event {
             Happened::Offered(offered) => {
@@ -305,26 +306,26 @@ impl Call {
             }
             Happened::Accepted(accepted) => self.accepted(accepted.token, &accepted.agent),
             Happened::OfferEnded(ended) => {
-                self.offer_ended(ended.token, causes::shown(ended.end()))
+                self.on_offer_ended(ended.token, causes::shown(ended.end()))
             }
             Happened::Queued(_) => {
-                self.drop_spare();
-                self.end_questions();
+                self.drop_spare_leg();
+                self.end_consultations();
             }
-            Happened::Connected(_) => self.is_known_as_served(),
+            Happened::Connected(_) => self.mark_served_confirmed(),
             Happened::Held(_) => self.hold(),
             Happened::Retrieved(_) => self.retrieve(),
             Happened::Transferred(_) => self.passed_on(),
-            Happened::WrapUpStarted(agent) => self.agent_is_done(&agent),
-            Happened::BecameCallback(_) => self.becomes_callback(),
+            Happened::WrapUpStarted(agent) => self.on_wrap_up_started(&agent),
+            Happened::BecameCallback(_) => self.convert_to_callback(),
             // A customer who answered after the connect timeout is not kept on the line until the
             // next attempt.
-            Happened::ScheduledUntilMs(_) if self.line().is_some() => self.becomes_callback(),
+            Happened::ScheduledUntilMs(_) if self.line().is_some() => self.convert_to_callback(),
             Happened::ConsultStarted(consult) => self.consult_started(consult),
             Happened::ConferenceStarted(question) => self.confer(&question),
             Happened::Muted(is_muted) => self.mute(contact, is_muted),
-            Happened::RecordingAsked(on) => self.asked_to_record(on),
-            Happened::PassedOut(passed_out) => self.leaves_the_house(&passed_out.number),
+            Happened::RecordingAsked(on) => self.on_record_request(on),
+            Happened::PassedOut(passed_out) => self.transfer_external(&passed_out.number),
             Happened::Overheard(overheard) => self.overheard(overheard),
             Happened::Closed(record) => self.closed(record.outcome()),
             _ => {}
@@ -335,7 +336,8 @@ impl Call {
     fn closed(&mut self, outcome: stored::Outcome) {
         use stored::Outcome as O;
         // The agent or this connector was unreachable for too long, but the two are still talking.
-        if matches!(outcome, O::Orphaned | O::Withdrawn | O::LostIngress) && self.outlives_contact()
+        if matches!(outcome, O::Orphaned | O::Withdrawn | O::LostIngress)
+            && self.detach_if_talking()
         {
             return;
         }
@@ -349,42 +351,42 @@ impl Call {
             _ => "over",
         };
         self.drop_agents();
-        self.let_go(word);
+        self.return_to_dialplan(word);
         self.finish();
     }
 
     /// Handles the start of wrap-up, after the agent or the customer has ended the conversation.
     /// The event also follows a transfer, when the agent's leg is already gone.
-    fn agent_is_done(&mut self, agent: &str) {
+    fn on_wrap_up_started(&mut self, agent: &str) {
         // After a restart, the leg's agent may be unknown.
         let is_theirs = |leg: &Leg| leg.agent == agent || leg.agent.is_empty();
         if self.leg.as_ref().is_some_and(|leg| is_theirs(leg) && leg.was_connected()) {
             self.drop_agents();
-            self.let_go("handled");
+            self.return_to_dialplan("handled");
         }
     }
 
     /// Handles a transfer. The customer hears music until the next agent, possibly the consulted
     /// colleague, takes over.
     fn passed_on(&mut self) {
-        self.tell_phone(true);
-        self.keep_spare();
+        self.notify_transfer_outcome(true);
+        self.keep_spare_leg();
         self.drop_leg(NORMAL);
     }
 
     /// Hangs up on all agents and monitoring supervisors.
     fn drop_agents(&mut self) {
-        self.drop_spare();
+        self.drop_spare_leg();
         self.drop_leg(ANSWERED_ELSEWHERE);
-        self.end_questions();
+        self.end_consultations();
         self.drop_listeners();
     }
 
     /// Transfers the customer to an external number. The dial plan dials it, unless that number is
     /// already being consulted.
-    pub fn leaves_the_house(&mut self, number: &str) {
-        self.tell_phone(true);
-        if self.stays_with_outsider(number) {
+    pub fn transfer_external(&mut self, number: &str) {
+        self.notify_transfer_outcome(true);
+        if self.complete_external_transfer(number) {
             return;
         }
         self.drop_agents();
@@ -394,30 +396,30 @@ impl Call {
             let queue = self.arrival.queue.clone();
             self.ask(Request::set(&line, "QC_QUEUE", &queue));
         }
-        self.let_go("transfer");
+        self.return_to_dialplan("transfer");
     }
 
-    /// Like [`leaves_the_house`](Self::leaves_the_house), for a number unknown to the cluster,
+    /// Like [`transfer_external`](Self::transfer_external), for a number unknown to the cluster,
     /// which sees the agent as having ended the call.
-    pub fn leaves_unnoticed(&mut self, number: &str) {
+    pub fn transfer_external_untracked(&mut self, number: &str) {
         let Some(token) = self.leg.as_ref().map(|leg| leg.token) else { return };
         let contact = self.contact.clone();
         self.acts.push(Act::Work(WorkCommand::End(work::End { contact, token })));
-        self.leaves_the_house(number);
+        self.transfer_external(number);
     }
 
     /// Handles an expired timer.
-    pub fn handle_alarm(&mut self, alarm: Alarm) {
+    pub fn on_timer(&mut self, alarm: Alarm) {
         match alarm {
-            Alarm::Arriving => self.arrives_slowly(),
-            Alarm::Announce(count) => self.time_to_announce(count),
+            Alarm::Arriving => self.on_arrival_timeout(),
+            Alarm::Announce(count) => self.on_announcement_due(count),
             Alarm::Silent(token) => self.is_silent(token),
-            Alarm::Unheard(token) => self.was_not_told(token),
-            Alarm::PassedOn(token) => self.not_passed_on(token),
-            Alarm::Refused(token) => self.keeps_customer(token),
-            Alarm::Parted => self.not_parted(),
-            Alarm::Music => self.end_music_again(),
-            Alarm::Beep(count) => self.beep_now(count),
+            Alarm::Unheard(token) => self.on_offer_event_timeout(token),
+            Alarm::PassedOn(token) => self.on_transfer_timeout(token),
+            Alarm::Refused(token) => self.keep_with_agent(token),
+            Alarm::Parted => self.on_release_timeout(),
+            Alarm::Music => self.retry_music_stop(),
+            Alarm::Beep(count) => self.play_pending_beeps(count),
         }
     }
 
@@ -445,4 +447,4 @@ impl Call {
 }
 
 /// A dialled phone that does not ring within this time is off, or its site is unreachable.
-const SILENT_FOR: Duration = Duration::from_secs(3);
+const NO_RING_TIMEOUT: Duration = Duration::from_secs(3);

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use proto::stored::v1 as stored;
 
 use super::customer::Customer;
-use super::leg::{Agreed, Leg, Stage};
+use super::leg::{AcceptStage, Leg, Stage};
 use super::{Act, Arrival, Call, Course, Shared};
 use crate::ari::cause::BUSY;
 use crate::ari::{Channel, Request};
@@ -47,22 +47,22 @@ impl Call {
         call.ask(Request::set(&line.id, "PJSIP_TRANSFER_HANDLING()", "ari-only"));
         let endpoint = line.phone().unwrap_or_default().to_owned();
         let leg = Leg { endpoint, ..Leg::new(0, agent, &line.id) };
-        call.spare = Some(Leg { agreed: Agreed::Accepted, stage: Stage::Dials, ..leg });
+        call.spare = Some(Leg { agreed: AcceptStage::Accepted, stage: Stage::Dials, ..leg });
         call
     }
 
     /// Ends an outbound call that the cluster rejected or did not respond to. In the latter case
     /// the cluster may still have the contact.
-    pub fn not_allowed(&mut self) {
+    pub fn on_outbound_rejected(&mut self) {
         if let Some(phone) = self.spare.take() {
             self.hang_up_leg(phone, BUSY);
         }
         self.course = Course::Waits;
-        self.owe_hang_up();
+        self.report_hang_up();
     }
 
     /// Returns whether the dialling phone hung up before the customer was called.
-    pub(super) fn has_given_up(&self) -> bool {
+    pub(super) fn is_outbound_abandoned(&self) -> bool {
         let is_waited_for = self.leg.is_some() || self.spare.is_some();
         self.course == Course::Outgoing(Outgoing::Phone)
             && self.customer == Customer::Away
@@ -71,7 +71,7 @@ impl Call {
 
     /// Returns whether `number` may be dialled. Callbacks are more restricted than outbound calls,
     /// since caller ID can be spoofed.
-    pub(super) fn may_call(&self, number: &str) -> bool {
+    pub(super) fn can_dial(&self, number: &str) -> bool {
         match self.course {
             Course::Outgoing(_) => is_dialable(number),
             _ => is_customers(number),

@@ -3,10 +3,10 @@
 
 use proto::stored::v1 as stored;
 
-use super::consult::Whom;
-use super::customer::{Customer, TALKS_ALONE_FOR};
-use super::leg::{Agreed, Leg, Place, Stage};
-use super::there::Sound;
+use super::consult::ConsultedParty;
+use super::customer::{Customer, UNATTENDED_TALK_MAX};
+use super::leg::{AcceptStage, Leg, Place, Stage};
+use super::there::ChannelAudio;
 use super::{Act, Asked, Call};
 use crate::ari::Request;
 use crate::numbers::is_dialable;
@@ -25,16 +25,17 @@ impl Leg {
 impl Call {
     /// Starts an external consultation for this offer by looking up its number.
     pub(super) fn ask_outside(&mut self, question: &str, token: u64) {
-        let whom = Whom::Outsider { offer: Some(token) };
+        let whom = ConsultedParty::Outsider { offer: Some(token) };
         if std::mem::replace(&mut self.consult(question).whom, whom.clone()) != whom {
-            self.acts.push(Act::LookUpOutsider(question.to_owned()));
+            self.acts.push(Act::LookUpExternalNumber(question.to_owned()));
         }
     }
 
     /// Dials the consultation's number.
-    pub fn found_outsider(&mut self, question: &str, number: Option<&str>) {
+    pub fn dial_external_party(&mut self, question: &str, number: Option<&str>) {
         let consult = self.consults.get(question).filter(|consult| consult.leg.is_none());
-        let Some(Whom::Outsider { offer: Some(token) }) = consult.map(|consult| &consult.whom)
+        let Some(ConsultedParty::Outsider { offer: Some(token) }) =
+            consult.map(|consult| &consult.whom)
         else {
             return;
         };
@@ -44,7 +45,7 @@ impl Call {
         let number = number.filter(|number| is_dialable(number)).unwrap_or_default();
         let Some(endpoint) = config.phones.outside(&number) else {
             let why = stored::BridgeFailure::CustomerWrongNumber;
-            return self.tell_failure(question, token, why);
+            return self.report_offer_failure(question, token, why);
         };
         let (channel, who) = (format!("qc-{token}"), format!("{OUTSIDE}{number}"));
         let shown = config.phones.caller_id.clone().map(|shown| ("CONNECTEDLINE(all)", shown));
@@ -56,16 +57,17 @@ impl Call {
         let made =
             Request::create(&channel, &endpoint, &application, &args, of.as_deref(), &variables);
         self.acts.push(Act::Own(channel.clone()));
-        self.ask_and_hear(made, Asked::Line(token));
+        self.request_with_reply(made, Asked::Line(token));
         let leg = Leg::new(token, &who, &channel);
         if let Some(consult) = self.consults.get_mut(question) {
-            consult.leg = Some(Leg { agreed: Agreed::Accepted, place: Place::Outside, ..leg });
+            consult.leg =
+                Some(Leg { agreed: AcceptStage::Accepted, place: Place::External, ..leg });
         }
     }
 
     /// Completes an external transfer by bridging the customer with the party already consulted at
     /// `number`. Returns `false` if there is no such party.
-    pub(super) fn stays_with_outsider(&mut self, number: &str) -> bool {
+    pub(super) fn complete_external_transfer(&mut self, number: &str) -> bool {
         let number = self.shared.config.numbers.complete(number);
         let is_there =
             |leg: &mut Leg| leg.outsider() == Some(number.as_str()) && leg.stage == Stage::Talks;
@@ -76,10 +78,10 @@ impl Call {
         };
         let lines = [line, outsider.channel];
         for line in &lines {
-            self.end_sound(line, &Sound::Silence);
+            self.stop_audio(line, &ChannelAudio::Silence);
         }
         // Extend the time limit for the conversation.
-        self.end_after(TALKS_ALONE_FOR);
+        self.end_after(UNATTENDED_TALK_MAX);
         let bridge = self.new_id("pair");
         self.ask(Request::bridge(&bridge));
         self.ask(Request::join(&bridge, &lines.each_ref().map(String::as_str)));

@@ -6,9 +6,9 @@ use proto::stored::v1 as stored;
 use proto::stored::v1::transfer_target::Target;
 use proto::stored::v1::work_command as work;
 
-use super::causes::LINE_LOST;
+use super::causes::CHANNEL_LOST_CAUSES;
 use super::customer::Customer;
-use super::leg::{Agreed, Leg, Passing, Stage};
+use super::leg::{AcceptStage, Leg, PhoneTransfer, Stage};
 use super::{Act, Alarm, Call};
 use crate::ari::Request;
 use crate::ari::cause::{BUSY, NORMAL};
@@ -16,46 +16,46 @@ use crate::ari::cause::{BUSY, NORMAL};
 /// Timeout for the cluster to complete a phone's transfer; long enough for a leader election. If
 /// the phone has hung up and another site has the customer, that site's dial plan ends the channel
 /// after 7 s.
-pub const PASSED_ON_WITHIN: Duration = Duration::from_secs(5);
+pub const TRANSFER_TIMEOUT: Duration = Duration::from_secs(5);
 /// A phone that hangs up within this time of a rejected transfer did not wait for the outcome.
-const REFUSED_WITHIN: Duration = Duration::from_secs(2);
+const EARLY_HANG_UP_WINDOW: Duration = Duration::from_secs(2);
 
 impl Call {
     // -- Transfers --------------------------------------------------------------------------------------
 
     /// Records that the agent's phone has requested a transfer, which the cluster has yet to
     /// answer.
-    pub fn phone_passes_on(&mut self, channel: &str) {
+    pub fn on_phone_transfer(&mut self, channel: &str) {
         if let Some(leg) = self.leg.as_mut().filter(|leg| leg.channel == channel) {
-            leg.passing = Passing::Asked;
+            leg.passing = PhoneTransfer::Asked;
         }
     }
 
     /// Reports the outcome of a transfer to the phone, if it requested one and is still connected.
-    pub fn tell_phone(&mut self, is_done: bool) {
-        let asks = |leg: &&mut Leg| leg.passing == Passing::Asked;
+    pub fn notify_transfer_outcome(&mut self, is_done: bool) {
+        let asks = |leg: &&mut Leg| leg.passing == PhoneTransfer::Asked;
         let Some(leg) = self.leg.as_mut().filter(asks) else { return };
         let is_gone = leg.is_over();
         leg.passing = match is_done {
-            true => Passing::Told,
-            false if is_gone => Passing::No,
-            false => Passing::Refused,
+            true => PhoneTransfer::Told,
+            false if is_gone => PhoneTransfer::No,
+            false => PhoneTransfer::Refused,
         };
         let (line, token) = (leg.channel.clone(), leg.token);
         match (is_done, is_gone) {
-            (true, false) => self.acts.push(Act::TellPassedOn(line)),
+            (true, false) => self.acts.push(Act::NotifyTransferred(line)),
             (false, false) => {
                 self.ask(Request::transferred(&line, false));
-                self.wake(REFUSED_WITHIN, Alarm::Refused(token));
+                self.wake(EARLY_HANG_UP_WINDOW, Alarm::Refused(token));
             }
             (true, true) => {}
-            (false, true) => self.look_for_another(token),
+            (false, true) => self.requeue_customer(token),
         }
     }
 
     /// Requeues the customer, keeping the time waited so far. Used when the agent's phone or site
     /// was lost, or when the transfer target is unknown to the cluster.
-    fn look_for_another(&mut self, token: u64) {
+    fn requeue_customer(&mut self, token: u64) {
         if let Some(leg) = &mut self.leg {
             leg.stage = Stage::Gone;
         }
@@ -70,25 +70,26 @@ impl Call {
     }
 
     /// Handles the timeout of a transfer whose phone has already hung up.
-    pub(super) fn not_passed_on(&mut self, token: u64) {
+    pub(super) fn on_transfer_timeout(&mut self, token: u64) {
         if self.leg.as_ref().is_some_and(|leg| leg.token == token && leg.is_over()) {
-            self.tell_phone(false);
+            self.notify_transfer_outcome(false);
         }
     }
 
     /// Leaves the customer with the agent, whose phone stayed connected after its transfer was
     /// rejected.
-    pub(super) fn keeps_customer(&mut self, token: u64) {
-        let was_refused = |leg: &&mut Leg| leg.token == token && leg.passing == Passing::Refused;
+    pub(super) fn keep_with_agent(&mut self, token: u64) {
+        let was_refused =
+            |leg: &&mut Leg| leg.token == token && leg.passing == PhoneTransfer::Refused;
         if let Some(leg) = self.leg.as_mut().filter(was_refused) {
-            leg.passing = Passing::No;
+            leg.passing = PhoneTransfer::No;
         }
     }
 
     // -- Hang-up ----------------------------------------------------------------------------------
 
     /// Ends an offer: the phone stops ringing with `cause`, and the customer returns to the queue.
-    pub(super) fn offer_ended(&mut self, token: u64, cause: u32) {
+    pub(super) fn on_offer_ended(&mut self, token: u64, cause: u32) {
         if self.leg.as_ref().is_some_and(|leg| leg.token == token) {
             let rings = matches!(self.customer, Customer::Called { .. });
             self.drop_leg(cause);
@@ -96,34 +97,34 @@ impl Call {
                 // The connect timeout expired first. Without this report the attempt would not
                 // count.
                 let contact = self.contact.clone();
-                self.tell_failure(&contact, token, stored::BridgeFailure::CustomerNoAnswer);
+                self.report_offer_failure(&contact, token, stored::BridgeFailure::CustomerNoAnswer);
             }
         }
     }
 
-    pub(super) fn leg_gone(&mut self, channel: &str, cause: u32) {
+    pub(super) fn on_leg_gone(&mut self, channel: &str, cause: u32) {
         if self.spare.take_if(|spare| spare.channel == channel).is_some() {
             return;
         }
         // In a conference, the colleague keeps the customer.
         let (is_conference, talks) = (self.is_conference(), self.talk().is_some());
         let Some(leg) = self.leg.as_mut().filter(|leg| leg.channel == channel) else {
-            return self.colleague_gone(channel, cause);
+            return self.on_colleague_gone(channel, cause);
         };
         let (contact, token) = (self.contact.clone(), leg.token);
-        let is_lost = leg.passing == Passing::Refused || LINE_LOST.contains(&cause);
+        let is_lost = leg.passing == PhoneTransfer::Refused || CHANNEL_LOST_CAUSES.contains(&cause);
         match leg.stage {
             Stage::HungUp | Stage::Gone => {}
             // The phone did not wait for the outcome of its transfer.
-            Stage::Talks if leg.passing == Passing::Asked && !is_conference => {
+            Stage::Talks if leg.passing == PhoneTransfer::Asked && !is_conference => {
                 leg.stage = Stage::Gone;
-                self.wake(PASSED_ON_WITHIN, Alarm::PassedOn(token));
+                self.wake(TRANSFER_TIMEOUT, Alarm::PassedOn(token));
             }
-            Stage::Talks if is_lost && !is_conference => self.look_for_another(token),
+            Stage::Talks if is_lost && !is_conference => self.requeue_customer(token),
             Stage::Talks => {
                 leg.stage = if talks { Stage::HungUp } else { Stage::Gone };
                 self.acts.push(Act::Work(work::Command::End(work::End { contact, token })));
-                self.await_parting();
+                self.start_release_timer();
             }
             _ => {
                 match self.leg.take() {
@@ -137,7 +138,7 @@ impl Call {
                 }
                 // The agent left while the callback was ringing the customer.
                 if let Customer::Called { .. } = self.customer {
-                    self.let_go("over");
+                    self.return_to_dialplan("over");
                 }
             }
         }
@@ -147,11 +148,11 @@ impl Call {
     pub(super) fn refuse(&mut self, contact: &str, leg: Leg, cause: u32) {
         let token = leg.token;
         // Busy or rejected on the phone counts as declining the contact.
-        if leg.agreed == Agreed::Nothing && matches!(cause, BUSY | 21) {
+        if leg.agreed == AcceptStage::Nothing && matches!(cause, BUSY | 21) {
             let contact = contact.to_owned();
             self.acts.push(Act::Work(work::Command::Decline(work::Decline { contact, token })));
         } else {
-            self.tell_failure(contact, token, leg.why(cause));
+            self.report_offer_failure(contact, token, leg.why(cause));
         }
     }
 
@@ -165,7 +166,7 @@ impl Call {
             }
             self.hang_up_leg(leg, cause);
             self.drop_listeners();
-            self.forget_wishes();
+            self.reset_recording_choices();
         }
     }
 
@@ -173,7 +174,7 @@ impl Call {
         let channel = &leg.channel;
         let end = match leg.stage {
             // The phone hangs up by itself.
-            _ if leg.passing == Passing::Told => return,
+            _ if leg.passing == PhoneTransfer::Told => return,
             Stage::HungUp | Stage::Gone => return,
             // The phone's own call is still unanswered, so it displays this cause.
             Stage::Dials => Request::hang_up(channel, cause),

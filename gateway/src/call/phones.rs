@@ -2,33 +2,35 @@
 
 use super::customer::{By, Customer};
 use super::leg::{Leg, Place, Stage};
-use super::{Awaits, Call, Standing};
+use super::{Call, PendingConfirmation, Standing};
 use crate::numbers::is_customers;
 
 impl Call {
     /// Returns the channel, phone and agent of each leg, if the cluster has given up on this
     /// conversation.
     pub fn given_up(&self) -> Vec<[String; 3]> {
-        let legs = self.legs().filter(|_| self.standing == Standing::GivenUp);
+        let legs = self.legs().filter(|_| self.standing == Standing::Untracked);
         legs.map(|leg| [&leg.channel, &leg.endpoint, &leg.agent].map(String::clone)).collect()
     }
 
     /// Returns whether `line` keeps its phone's agent busy outside the cluster's knowledge: in a
     /// conversation that the cluster has given up on, as a supervisor, or as an internal caller.
     pub fn is_other_call(&self, line: &str) -> bool {
-        self.standing == Standing::GivenUp && self.legs().any(|leg| leg.channel == line)
+        self.standing == Standing::Untracked && self.legs().any(|leg| leg.channel == line)
             || self.listens(line)
-            || self.has_line(line) && self.has_own_line() && !is_customers(&self.arrival.number)
+            || self.has_line(line)
+                && self.has_original_channel()
+                && !is_customers(&self.arrival.number)
     }
 
     /// Returns whether the cluster knows, through this contact, that the customer is on `line` or
     /// being dialled on it.
-    pub fn stands_for(&self, line: &str) -> bool {
-        self.standing != Standing::GivenUp && self.customer.channel() == Some(line)
+    pub fn is_customer_channel(&self, line: &str) -> bool {
+        self.standing != Standing::Untracked && self.customer.channel() == Some(line)
     }
 
     /// Returns whether the caller is still on the channel that arrived.
-    fn has_own_line(&self) -> bool {
+    fn has_original_channel(&self) -> bool {
         matches!(self.customer, Customer::Here { by: By::Calling, .. })
     }
 
@@ -41,18 +43,19 @@ impl Call {
     }
 
     /// Returns whether `phone` is in a conversation that the cluster has, or may have, given up on.
-    pub fn may_talk_at(&self, phone: &str) -> bool {
-        self.may_talk(|leg| leg.endpoint == phone)
+    pub fn is_untracked_at_phone(&self, phone: &str) -> bool {
+        self.has_untracked_conversation(|leg| leg.endpoint == phone)
     }
 
-    /// Like `may_talk_at`, for an agent at another site, where the leg does not carry the phone's
+    /// Like `is_untracked_at_phone`, for an agent at another site, where the leg does not carry the phone's
     /// name.
-    pub fn may_talk_afar(&self, agent: &str) -> bool {
-        self.may_talk(|leg| leg.place == Place::Far && leg.agent == agent)
+    pub fn is_untracked_remote(&self, agent: &str) -> bool {
+        self.has_untracked_conversation(|leg| leg.place == Place::Far && leg.agent == agent)
     }
 
-    fn may_talk(&self, is_theirs: impl Fn(&Leg) -> bool) -> bool {
-        let is_in_doubt = self.standing == Standing::GivenUp || self.awaits != Awaits::Nothing;
+    fn has_untracked_conversation(&self, is_theirs: impl Fn(&Leg) -> bool) -> bool {
+        let is_in_doubt =
+            self.standing == Standing::Untracked || self.awaits != PendingConfirmation::Nothing;
         is_in_doubt && self.legs().any(|leg| leg.was_connected() && is_theirs(leg))
     }
 
@@ -73,7 +76,7 @@ impl Call {
     }
 
     /// Returns whether `agent` is already on the line, and can get the customer without being rung.
-    pub fn has_spare(&self, agent: &str) -> bool {
+    pub fn has_spare_leg(&self, agent: &str) -> bool {
         self.spare.as_ref().is_some_and(|spare| spare.agent == agent)
     }
 
@@ -84,14 +87,14 @@ impl Call {
 
     /// Returns whether `phone` originated this call and is still on the line.
     pub fn calls_from(&self, phone: &str) -> bool {
-        self.is_from(phone) && self.has_own_line()
+        self.is_from_endpoint(phone) && self.has_original_channel()
     }
 
     /// Records that the cluster is unreachable, and may have given up on the contact by the time it
     /// returns.
     pub fn lost_cluster(&mut self) {
-        if self.awaits == Awaits::Nothing {
-            self.awaits = Awaits::Verdict;
+        if self.awaits == PendingConfirmation::Nothing {
+            self.awaits = PendingConfirmation::Verdict;
         }
     }
 }

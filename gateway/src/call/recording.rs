@@ -15,7 +15,7 @@ use super::{Act, Alarm, Asked, Call};
 use crate::ari::Request;
 
 /// Number of recent DTMF digits kept per agent. Key sequences are shorter than this.
-const KEYS_MAX: usize = 8;
+const DTMF_DIGITS_MAX: usize = 8;
 /// The beep that the agent hears: once when recording starts, twice when it stops.
 const BEEP: &str = "sound:beep";
 /// Bounds on how long beeps wait for the last DTMF tone to end.
@@ -24,10 +24,10 @@ const BEEP: &str = "sound:beep";
 /// tones to 80 ms, and plays out digits that arrived in a single message (`__ast_read` in
 /// `channel.c`). Playing audio to the agent would swallow that end, and the customer would hear the
 /// tone indefinitely.
-const KEY_LASTS_MIN: Duration = Duration::from_millis(80);
-const KEY_LASTS_MAX: Duration = Duration::from_secs(2);
+const DTMF_DURATION_MIN: Duration = Duration::from_millis(80);
+const DTMF_DURATION_MAX: Duration = Duration::from_secs(2);
 /// Extra delay before beeps, to allow for a loaded Asterisk.
-const BEEP_AFTER_KEY: Duration = Duration::from_millis(70);
+const BEEP_DELAY: Duration = Duration::from_millis(70);
 /// The agent's choices, as written in the channel variable.
 const WANTED: &str = "wanted";
 const PAUSED: &str = "paused";
@@ -73,14 +73,14 @@ fn split(name: &str) -> Option<(&str, &str)> {
 struct Recorded {
     bridge: String,
     name: String,
-    recorder: Recorder,
+    recorder: RecorderState,
 }
 
 /// Whether Asterisk has started recording a part.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Recorder {
+enum RecorderState {
     Asked,
-    Runs,
+    Running,
 }
 
 /// A new part of a conversation, which may have to be recorded.
@@ -115,7 +115,7 @@ impl Call {
 
     /// Returns whether the recorder has joined the conversation.
     pub(super) fn is_being_recorded(&self) -> bool {
-        self.part().is_some_and(|part| part.recorder == Recorder::Runs)
+        self.part().is_some_and(|part| part.recorder == RecorderState::Running)
     }
 
     /// Requests recording of the current part, at its start or on the agent's request.
@@ -129,11 +129,11 @@ impl Call {
     }
 
     /// Repeats the record request, which may have been lost while Asterisk was unreachable.
-    pub(super) fn record_again(&mut self) {
+    pub(super) fn resend_record_request(&mut self) {
         match (self.recorded(), self.talk().map(str::to_owned)) {
             // Asterisk responds with 409 if the recording is already running.
             (Some(name), Some(bridge)) => {
-                self.ask_and_hear(Request::record(&bridge, &name), Asked::Recording);
+                self.request_with_reply(Request::record(&bridge, &name), Asked::Recording);
             }
             _ => self.record(),
         }
@@ -157,15 +157,15 @@ impl Call {
         };
         let number = bridge.rsplit('-').next().unwrap_or_default();
         let name = format!("{place}-{number}@{queue}");
-        self.ask_and_hear(Request::record(&bridge, &name), Asked::Recording);
-        self.part_is_over();
+        self.request_with_reply(Request::record(&bridge, &name), Asked::Recording);
+        self.report_part_end();
         self.recording.last = Some(name.clone());
-        self.recording.part = Some(Recorded { bridge, name, recorder: Recorder::Asked });
-        self.note_recording();
+        self.recording.part = Some(Recorded { bridge, name, recorder: RecorderState::Asked });
+        self.save_recording_state();
     }
 
     /// Stores the last part and the agent's choices in a channel variable, for the next connector.
-    fn note_recording(&mut self) {
+    fn save_recording_state(&mut self) {
         let Some(phone) = self.leg.as_ref().map(|leg| leg.channel.clone()) else { return };
         let choices = [(self.recording.is_wanted, WANTED), (self.recording.is_paused, PAUSED)];
         let choices = choices.into_iter().filter(|(is_made, _)| *is_made).map(|(_, word)| word);
@@ -176,7 +176,7 @@ impl Call {
     }
 
     /// Handles the response to a record request.
-    pub(super) fn recording_begun(&mut self, status: u16) {
+    pub(super) fn on_record_response(&mut self, status: u16) {
         // 409 means that a previous connector started the recording.
         if !(200..300).contains(&status) && status != 409 {
             if self.recorded().is_some() {
@@ -192,7 +192,7 @@ impl Call {
         }
         // Joining the recorder stops any hold music that Asterisk was playing.
         if let Some(part) = &mut self.recording.part {
-            part.recorder = Recorder::Runs;
+            part.recorder = RecorderState::Running;
         }
         match self.recorded().filter(|_| self.recording.is_paused) {
             // The agent paused before the recording had started.
@@ -202,7 +202,7 @@ impl Call {
     }
 
     /// Resumes recording from the state that a previous connector stored.
-    pub(super) fn found_recording(&mut self, noted: Option<&str>) {
+    pub(super) fn recover_recording(&mut self, noted: Option<&str>) {
         if let Some(noted) = noted {
             self.restore_recording(noted);
         }
@@ -225,7 +225,7 @@ impl Call {
         let has = |choice: &str| choices.split(' ').any(|word| word == choice);
         (self.recording.is_wanted, self.recording.is_paused) = (has(WANTED), has(PAUSED));
         self.recording.last = part.map(|_| name.to_owned());
-        let recorder = Recorder::Runs;
+        let recorder = RecorderState::Running;
         self.recording.part = talk.filter(|_| !is_new).map(|bridge| {
             let name = name.to_owned();
             Recorded { bridge, name, recorder }
@@ -238,31 +238,31 @@ impl Call {
             self.recording.part.as_ref().map(|part| Request::end_recording(&part.name))
         {
             self.ask(end);
-            self.part_is_over();
+            self.report_part_end();
         }
     }
 
     /// Reports the end of a part. Asterisk sends no events for a recording once its bridge is
     /// destroyed.
-    fn part_is_over(&mut self) {
+    fn report_part_end(&mut self) {
         if let Some(Recorded { name, .. }) = self.recording.part.take() {
             self.acts.push(Act::Recorded(name));
         }
     }
 
     /// Resets the agent's choices for the next agent.
-    pub(super) fn forget_wishes(&mut self) {
-        self.part_is_over();
+    pub(super) fn reset_recording_choices(&mut self) {
+        self.report_part_end();
         let last = self.recording.last.take();
         self.recording = Recording { last, ..Recording::default() };
     }
 
     /// Handles a DTMF digit from the current agent.
-    pub(super) fn agent_presses(&mut self, key: &str, lasts: Duration) {
+    pub(super) fn on_agent_dtmf(&mut self, key: &str, lasts: Duration) {
         self.recording.pressed = self.recording.pressed.wrapping_add(1);
         self.recording.key_lasts = lasts;
-        self.beep_after_key();
-        if self.recording.keys.len() >= KEYS_MAX {
+        self.schedule_beeps();
+        if self.recording.keys.len() >= DTMF_DIGITS_MAX {
             self.recording.keys.remove(0);
         }
         self.recording.keys.push_str(key);
@@ -281,7 +281,7 @@ impl Call {
     }
 
     /// Handles a request from the agent workspace to record or pause.
-    pub(super) fn asked_to_record(&mut self, on: bool) {
+    pub(super) fn on_record_request(&mut self, on: bool) {
         if on { self.resume_recording(true) } else { self.pause_recording() }
     }
 
@@ -291,7 +291,7 @@ impl Call {
         if let Some(name) = self.recorded() {
             self.ask(Request::pause_recording(&name, true));
         }
-        self.note_recording();
+        self.save_recording_state();
         self.beep(false);
     }
 
@@ -305,7 +305,7 @@ impl Call {
         if let Some(name) = recorded.as_ref().filter(|_| was_paused) {
             self.ask(Request::pause_recording(name, false));
         }
-        self.note_recording();
+        self.save_recording_state();
         match recorded {
             Some(_) => self.beep(true),
             None => self.record(),
@@ -316,20 +316,20 @@ impl Call {
     fn beep(&mut self, is_recorded: bool) {
         if std::mem::take(&mut self.recording.awaits_beep) {
             self.recording.beeps = if is_recorded { 1 } else { 2 };
-            self.beep_after_key();
+            self.schedule_beeps();
         }
     }
 
-    fn beep_after_key(&mut self) {
+    fn schedule_beeps(&mut self) {
         let Recording { beeps, key_lasts, pressed, .. } = self.recording;
         if beeps > 0 {
-            let after = key_lasts.clamp(KEY_LASTS_MIN, KEY_LASTS_MAX) + BEEP_AFTER_KEY;
+            let after = key_lasts.clamp(DTMF_DURATION_MIN, DTMF_DURATION_MAX) + BEEP_DELAY;
             self.wake(after, Alarm::Beep(pressed));
         }
     }
 
     /// Plays the pending beeps, unless the agent has pressed another key since the timer was set.
-    pub(super) fn beep_now(&mut self, pressed: u32) {
+    pub(super) fn play_pending_beeps(&mut self, pressed: u32) {
         if pressed != self.recording.pressed || self.recording.beeps == 0 {
             return;
         }

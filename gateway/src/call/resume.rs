@@ -6,13 +6,16 @@ use std::sync::Arc;
 use proto::stored::v1::contact_command::{Bridged, Command};
 
 use super::arrival::Arrival;
-use super::callback::tone_of;
+use super::callback::ringback_playback_id;
 use super::comparison::With;
 use super::customer::{By, Customer};
 use super::hold::Hold;
-use super::leg::{Agreed, Leg, Place, Stage};
-use super::there::Sound;
-use super::{Act, Alarm, Awaits, Call, Course, MISSED, SILENT_FOR, Shared, Standing};
+use super::leg::{AcceptStage, Leg, Place, Stage};
+use super::there::ChannelAudio;
+use super::{
+    Act, Alarm, CAUSE_UNOBSERVED, Call, Course, NO_RING_TIMEOUT, PendingConfirmation, Shared,
+    Standing,
+};
 use crate::ari::{Bridge, Channel};
 
 /// A snapshot of Asterisk's channels and bridges.
@@ -35,7 +38,7 @@ impl Call {
         let contact = channel.variable("QC_CONTACT")?;
         // The application data is `quorumcall,call,QUEUE,…`; the arguments follow the application
         // name.
-        let args: Vec<String> = arguments(channel);
+        let args: Vec<String> = stasis_arguments(channel);
         let is_on_new_line = !contact.starts_with(&channel.id);
         let (arrival, was_called) = match args.first().map(String::as_str) {
             // The variables may hold another site's contact and offer, which the agent's phone has
@@ -70,17 +73,17 @@ impl Call {
         }
         call.acts.push(Act::Own(channel.id.clone()));
         for line in there.channels.values() {
-            let Some(phone) = Phone::of(line) else { continue };
+            let Some(phone) = RecoveredLeg::of(line) else { continue };
             if phone.contact == contact {
                 call.is_for(&phone);
-                call.leg = call.found_leg(line, &phone, there).or(call.leg.take());
+                call.leg = call.recover_leg(line, &phone, there).or(call.leg.take());
             } else if phone.about.as_deref() == Some(contact)
-                && let Some(leg) = call.found_leg(line, &phone, there)
+                && let Some(leg) = call.recover_leg(line, &phone, there)
             {
                 let talk = there.bridge_of(&channel.id);
                 let joins = talk.is_some_and(|bridge| bridge.has(&line.id));
                 let with = if joins { With::Both } else { With::Agent };
-                call.found_question(&phone.contact, leg, with);
+                call.restore_consultation(&phone.contact, leg, with);
             }
         }
         if call.leg.is_none() && call.line().is_none() {
@@ -92,12 +95,12 @@ impl Call {
         }
         let there_alone = there.bridge_of(&channel.id).filter(|_| call.leg.is_none());
         call.awaits = match there_alone.is_some_and(|bridge| bridge.id.starts_with(TALK)) {
-            true => Awaits::VerdictAlone,
-            false => Awaits::Verdict,
+            true => PendingConfirmation::VerdictAgentGone,
+            false => PendingConfirmation::Verdict,
         };
         let line = call.leg.as_ref().and_then(|leg| there.channels.get(&leg.channel));
-        call.found_recording(line.and_then(|line| line.variable("QC_RECORDING")));
-        call.check_hold();
+        call.recover_recording(line.and_then(|line| line.variable("QC_RECORDING")));
+        call.query_phone_holds();
         // Start bridge and playback ids at the connector's start time, so that they are unique
         // across connectors.
         call.made = call.shared.begun;
@@ -114,15 +117,19 @@ impl Call {
     }
 
     /// Like [`absent`](Self::absent), when the calling agent's phone is already ringing or up.
-    pub fn found_caller(shared: Arc<Shared>, line: &Channel, there: &Inventory) -> Option<Self> {
+    pub fn recover_with_caller(
+        shared: Arc<Shared>,
+        line: &Channel,
+        there: &Inventory,
+    ) -> Option<Self> {
         let is_free = there.bridge_of(&line.id).is_none();
-        let phone = Phone::of(line).filter(|phone| phone.about.is_none() && is_free)?;
+        let phone = RecoveredLeg::of(line).filter(|phone| phone.about.is_none() && is_free)?;
         let mut call = Self::absent(shared, &phone.contact);
         call.is_for(&phone);
-        let leg = call.found_leg(line, &phone, there)?;
+        let leg = call.recover_leg(line, &phone, there)?;
         if leg.is_there() {
             // The phone may be playing ringback, which will be restarted.
-            call.there.line(&line.id).sound = Sound::Tone(tone_of(leg.token));
+            call.there.line(&line.id).sound = ChannelAudio::Tone(ringback_playback_id(leg.token));
         }
         call.leg = Some(leg);
         Some(call)
@@ -130,13 +137,18 @@ impl Call {
 
     /// Adopts the leg's queue, since the customer may have moved from the one named in the dial
     /// plan.
-    fn is_for(&mut self, phone: &Phone) {
+    fn is_for(&mut self, phone: &RecoveredLeg) {
         if !phone.queue.is_empty() {
             self.arrival.queue.clone_from(&phone.queue);
         }
     }
 
-    fn found_leg(&mut self, line: &Channel, phone: &Phone, there: &Inventory) -> Option<Leg> {
+    fn recover_leg(
+        &mut self,
+        line: &Channel,
+        phone: &RecoveredLeg,
+        there: &Inventory,
+    ) -> Option<Leg> {
         let bridge = there.bridge_of(&line.id);
         let has_customer =
             |bridge: &Bridge| self.customer.channel().is_some_and(|line| bridge.has(line));
@@ -156,11 +168,11 @@ impl Call {
             _ => return None,
         };
         if self.customer.was_called() && !talks {
-            self.there.line(&line.id).sound = Sound::Tone(tone_of(phone.token));
+            self.there.line(&line.id).sound = ChannelAudio::Tone(ringback_playback_id(phone.token));
         }
         self.acts.push(Act::Own(line.id.clone()));
         Some(Leg {
-            agreed: if talks { Agreed::Accepted } else { Agreed::Nothing },
+            agreed: if talks { AcceptStage::Accepted } else { AcceptStage::Nothing },
             stage,
             hold: if is_held { Hold::AtDesktop } else { Hold::No },
             // Assumed, so that a colleague who gets the customer is unmuted.
@@ -178,11 +190,11 @@ impl Call {
 
     /// Returns the ids of this call's bridges.
     pub fn bridges(&self) -> impl Iterator<Item = &str> {
-        self.there.bridges.iter().map(|bridge| bridge.id.as_str()).chain(self.ears())
+        self.there.bridges.iter().map(|bridge| bridge.id.as_str()).chain(self.monitor_bridges())
     }
 
     /// Returns whether `channel` belongs to this call.
-    pub fn owns(&self, channel: &str) -> bool {
+    pub fn owns_channel(&self, channel: &str) -> bool {
         self.lines().iter().any(|line| line == channel) || self.listens(channel)
     }
 
@@ -191,36 +203,36 @@ impl Call {
     pub fn compare(&mut self, lines: &[String], there: &Inventory) {
         for line in lines {
             match there.channels.get(line) {
-                None => self.gone(line, MISSED),
+                None => self.gone(line, CAUSE_UNOBSERVED),
                 Some(channel) if channel.is_up() => self.changed(line, true),
                 Some(_) => self.check_dialled(line),
             }
         }
         if self.there.is_in_doubt {
-            self.restore(there);
+            self.resend_lost_requests(there);
         }
     }
 
     /// Repeats requests that were lost with the connection to Asterisk.
-    fn restore(&mut self, there: &Inventory) {
+    fn resend_lost_requests(&mut self, there: &Inventory) {
         self.see(there);
-        self.connect_again();
+        self.reset_lost_joins();
         let talks = |leg: &&Leg| leg.stage == Stage::Talks && self.talk().is_some();
         if let Some(token) = self.leg.as_ref().filter(talks).map(|leg| leg.token) {
             // The cluster may not know that the two are bridged.
             let contact = self.contact.clone();
             self.tell(Command::Bridged(Bridged { contact, token }));
-            self.record_again();
-            self.check_hold();
+            self.resend_record_request();
+            self.query_phone_holds();
         }
     }
 
     /// Starts the no-ring timer for an undialled leg. A channel is dialled when Asterisk reports
     /// it, so the phone never rings if that event was lost.
     fn check_dialled(&mut self, line: &str) {
-        let is_made = |leg: &&mut Leg| leg.stage == Stage::Made && leg.place != Place::Outside;
+        let is_made = |leg: &&mut Leg| leg.stage == Stage::Made && leg.place != Place::External;
         if let Some(token) = self.leg_mut(line).filter(is_made).map(|leg| leg.token) {
-            self.wake(SILENT_FOR, Alarm::Silent(token));
+            self.wake(NO_RING_TIMEOUT, Alarm::Silent(token));
         }
     }
 
@@ -232,7 +244,7 @@ impl Call {
 }
 
 /// An agent's leg, as recovered from its channel's arguments and variables.
-struct Phone {
+struct RecoveredLeg {
     /// The contact that the leg currently serves.
     contact: String,
     token: u64,
@@ -245,9 +257,9 @@ struct Phone {
     has_dialled: bool,
 }
 
-impl Phone {
+impl RecoveredLeg {
     fn of(line: &Channel) -> Option<Self> {
-        let args = arguments(line);
+        let args = stasis_arguments(line);
         let args: Vec<&str> = args.iter().map(String::as_str).collect();
         let has_dialled = args.first() == Some(&"dial");
         let (contact, token, agent, about, queue) = match args[..] {
@@ -268,7 +280,7 @@ impl Phone {
 }
 
 /// Returns the arguments with which a channel entered the application.
-fn arguments(channel: &Channel) -> Vec<String> {
+fn stasis_arguments(channel: &Channel) -> Vec<String> {
     let data = channel.dialplan.app_data.split(',').map(|arg| arg.trim_matches('"').to_owned());
     data.skip(1).collect()
 }

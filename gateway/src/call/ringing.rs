@@ -5,7 +5,7 @@ use proto::stored::v1::contact_command::{BridgeFailed, Bridged, Command};
 use proto::stored::v1::work_command as work;
 
 use super::hold::Hold;
-use super::leg::{Agreed, Leg, Place, Stage};
+use super::leg::{AcceptStage, Leg, Place, Stage};
 use super::{Act, Asked, Call, Course};
 use crate::ari::Request;
 use crate::ari::cause::{ANSWERED_ELSEWHERE, NORMAL};
@@ -16,25 +16,25 @@ impl Call {
         if self.leg.as_ref().is_some_and(|leg| leg.token == token) {
             return; // Duplicate event.
         }
-        if self.owes_hang_up() {
+        if self.is_hang_up_due() {
             return; // The cluster does not know yet that the customer has hung up.
         }
-        if self.has_given_up() {
+        if self.is_outbound_abandoned() {
             let contact = self.contact.clone();
             return self.acts.push(Act::Work(work::Command::End(work::End { contact, token })));
         }
-        if self.was_served_unheard() {
+        if self.withdraw_if_served() {
             return;
         }
         self.drop_leg(ANSWERED_ELSEWHERE);
         let contact = self.contact.clone();
-        if self.lacks_way_out() {
+        if self.is_trunk_missing() {
             // Do not ring the agent. The cluster has another site's connector place the call.
-            return self.tell_failure(&contact, token, stored::BridgeFailure::NoLine);
+            return self.report_offer_failure(&contact, token, stored::BridgeFailure::NoLine);
         }
         if let Some(spare) = self.spare.take_if(|spare| spare.agent == agent) {
             // The consulted colleague is already on the line.
-            let leg = Leg { token, agreed: Agreed::AtDesktop, hold: Hold::No, ..spare };
+            let leg = Leg { token, agreed: AcceptStage::AtDesktop, hold: Hold::No, ..spare };
             // Transfers from the phone identify the contact by these variables.
             self.ask(Request::set(&leg.channel, "QC_CONTACT", &contact));
             self.ask(Request::set(&leg.channel, "QC_TOKEN", &token.to_string()));
@@ -62,7 +62,7 @@ impl Call {
         let own = config.site.as_str();
         // External phones are dialled over this site's trunk, whatever the agent's site.
         let place = match phone.site == own {
-            _ if phone.name.starts_with('+') => Place::Outside,
+            _ if phone.name.starts_with('+') => Place::External,
             true => Place::Here,
             false => Place::Far,
         };
@@ -72,7 +72,7 @@ impl Call {
                 phone = phone.name,
                 "`phones.outside` names no line to this phone"
             );
-            self.tell_failure(contact, token, stored::BridgeFailure::AgentPhoneOff);
+            self.report_offer_failure(contact, token, stored::BridgeFailure::AgentPhoneOff);
             return None;
         };
         let channel = format!("qc-{token}");
@@ -91,7 +91,7 @@ impl Call {
             // The agent has accepted on the desktop, so ask the phone to auto-answer.
             let header = match place {
                 Place::Far => ("PJSIP_HEADER(add,X-QC-Answer)", "now".to_owned()),
-                Place::Here | Place::Outside => {
+                Place::Here | Place::External => {
                     ("PJSIP_HEADER(add,Call-Info)", "<sip:quorumcall>;answer-after=0".to_owned())
                 }
             };
@@ -106,15 +106,15 @@ impl Call {
         let made =
             Request::create(&channel, &endpoint, &application, &args, of.as_deref(), &variables);
         self.acts.push(Act::Own(channel.clone()));
-        self.ask_and_hear(made, Asked::Line(token));
+        self.request_with_reply(made, Asked::Line(token));
         let endpoint = resource(&endpoint).to_owned();
-        let agreed = if answers { Agreed::Nothing } else { Agreed::AtDesktop };
+        let agreed = if answers { AcceptStage::Nothing } else { AcceptStage::AtDesktop };
         Some(Leg { agreed, place, endpoint, ..Leg::new(token, agent, &channel) })
     }
 
     /// Returns the default phone for an agent with none on the roster: named after the agent, at
     /// the agent's site. Returns `None` if this offer already has a leg.
-    pub fn unnamed_phone(&self, token: u64, agent: &str) -> Option<stored::Phone> {
+    pub fn default_phone(&self, token: u64, agent: &str) -> Option<stored::Phone> {
         if self.leg.as_ref().is_some_and(|leg| leg.token == token) {
             return None;
         }
@@ -127,7 +127,7 @@ impl Call {
 
     /// Handles the cluster's confirmation that the agent has accepted.
     pub(super) fn accepted(&mut self, token: u64, agent: &str) {
-        if let Some(phone) = self.unnamed_phone(token, agent) {
+        if let Some(phone) = self.default_phone(token, agent) {
             self.ring(token, agent, &phone, false);
         }
         let Some(leg) = &mut self.leg else { return };
@@ -136,16 +136,16 @@ impl Call {
             return self.joined(token, true);
         }
         // A previously consulted colleague is not getting the customer.
-        self.drop_spare();
+        self.drop_spare_leg();
         self.call_customer();
     }
 
     /// Handles a phone being answered.
-    pub(super) fn picked_up(&mut self, channel: &str) {
+    pub(super) fn on_phone_answered(&mut self, channel: &str) {
         let Some((contact, leg)) = self.offers().find(|(_, leg)| leg.channel == channel) else {
             return;
         };
-        if leg.agreed == Agreed::Nothing {
+        if leg.agreed == AcceptStage::Nothing {
             let (contact, token) = (contact.to_owned(), leg.token);
             self.acts.push(Act::Work(work::Command::Accept(work::Accept { contact, token })));
         } else if contact == self.contact {
@@ -180,8 +180,8 @@ impl Call {
 
     // -- Phones that do not ring ------------------------------------------------------------------------
 
-    pub(super) fn no_line(&mut self, token: u64) {
-        self.fail(token, Leg::unreachable);
+    pub(super) fn on_no_channel(&mut self, token: u64) {
+        self.fail_offer(token, Leg::unreachable);
     }
 
     /// Fails an offer whose phone has not started ringing in time.
@@ -191,8 +191,8 @@ impl Call {
         match stage {
             None => {}
             // The phone was never dialled, so the agent is not at fault.
-            Some(Stage::Made) => self.fail(token, |_| stored::BridgeFailure::NoLine),
-            Some(_) => self.no_line(token),
+            Some(Stage::Made) => self.fail_offer(token, |_| stored::BridgeFailure::NoLine),
+            Some(_) => self.on_no_channel(token),
         }
     }
 
@@ -201,21 +201,21 @@ impl Call {
     pub fn give_back(&mut self, line: &str) -> Option<u64> {
         let rings = |leg: &Leg| leg.channel == line && leg.stage <= Stage::Rings;
         let token = self.offers().find(|(_, leg)| rings(leg))?.1.token;
-        self.fail(token, |_| stored::BridgeFailure::NoLine);
+        self.fail_offer(token, |_| stored::BridgeFailure::NoLine);
         Some(token)
     }
 
-    fn fail(&mut self, token: u64, why: impl Fn(&Leg) -> stored::BridgeFailure) {
+    fn fail_offer(&mut self, token: u64, why: impl Fn(&Leg) -> stored::BridgeFailure) {
         let (contact, leg) = match self.leg.take_if(|leg| leg.token == token) {
             Some(leg) => (self.contact.clone(), leg),
-            None => match self.take_asked(token) {
+            None => match self.take_consult_leg(token) {
                 Some(found) => found,
                 None => return,
             },
         };
         let why = why(&leg);
         self.hang_up_leg(leg, ANSWERED_ELSEWHERE);
-        self.tell_failure(&contact, token, why);
+        self.report_offer_failure(&contact, token, why);
     }
 }
 

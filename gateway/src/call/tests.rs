@@ -103,7 +103,7 @@ impl Story {
     }
 
     fn enqueued(&mut self, result: Result<Committed, ClientError>) {
-        self.call.handle_answer(Command::Enqueue(stored::Enqueue::default()), result);
+        self.call.on_command_result(Command::Enqueue(stored::Enqueue::default()), result);
     }
 
     fn ring(&mut self, token: u64, agent: &str, answers: bool) {
@@ -169,11 +169,11 @@ impl Story {
                         };
                         format!("{method} {last}")
                     }
-                    Act::Tell(command) => format!("tell {}", told(&command)),
+                    Act::Submit(command) => format!("tell {}", told(&command)),
                     Act::Work(command) => format!("work {}", worked(&command)),
                     // Fire the beep timer immediately.
                     Act::Wake(_, alarm @ Alarm::Beep(_)) => {
-                        self.call.handle_alarm(alarm);
+                        self.call.on_timer(alarm);
                         assert_eq!(self.wants(), ["POST play"]);
                         "beep".to_owned()
                     }
@@ -181,7 +181,10 @@ impl Story {
                         let alarm = format!("{alarm:?}").to_lowercase();
                         format!("wake {}", alarm.split('(').next()?)
                     }
-                    Act::Own(_) | Act::OwnContact(_) | Act::Record(_) | Act::Recorded(_) => {
+                    Act::Own(_)
+                    | Act::RouteContactEvents(_)
+                    | Act::Record(_)
+                    | Act::Recorded(_) => {
                         return None;
                     }
                     other => format!("{other:?}").to_lowercase(),
@@ -291,9 +294,9 @@ fn caller_hang_up_cancels_ringing_phone() {
     assert_eq!(story.wants(), ["DELETE qc-7", "tell hang-up"]);
     // The cluster is unreachable, so the connector retries until it succeeds.
     let hang_up = || Command::HangUp(stored::contact_command::HangUp { contact: CALLER.into() });
-    story.call.handle_answer(hang_up(), Err(away()));
+    story.call.on_command_result(hang_up(), Err(away()));
     assert_eq!(story.wants(), ["tell hang-up"]);
-    story.call.handle_answer(hang_up(), Ok(done()));
+    story.call.on_command_result(hang_up(), Ok(done()));
     assert_eq!(story.wants(), ["forget"]);
 }
 
@@ -313,7 +316,7 @@ fn hang_up_is_reported_if_early_end_was_rejected() {
     story.call.gone("qc-7", 16);
     story.wants();
     // `End` was rejected because the cluster did not know of the conversation yet.
-    story.call.handle_alarm(Alarm::Parted);
+    story.call.on_timer(Alarm::Parted);
     assert_eq!(story.wants().last().map(String::as_str), Some("tell hang-up"));
 }
 
@@ -347,7 +350,7 @@ fn customer_is_requeued_when_agent_channel_is_lost() {
 #[test]
 fn transferring_phone_is_left_to_hang_up() {
     let mut story = Story::talking();
-    story.call.phone_passes_on("qc-7");
+    story.call.on_phone_transfer("qc-7");
     story.happens(Happened::Transferred(Transferred::default()));
     let wants = story.wants();
     assert_eq!(wants[..2], ["DELETE qc-talk-pbx1-1.0-2", "POST moh"]);
@@ -359,7 +362,7 @@ fn transferring_phone_is_left_to_hang_up() {
 fn conversation_survives_cluster_outage() {
     let mut story = Story::talking();
     let bridged = event_of_bridge();
-    story.call.handle_answer(Command::Bridged(bridged), Err(away()));
+    story.call.on_command_result(Command::Bridged(bridged), Err(away()));
     assert_eq!(story.wants(), ["tell bridged"]);
 }
 
@@ -367,11 +370,11 @@ fn conversation_survives_cluster_outage() {
 fn current_phone_hold_state_is_retried_after_outage() {
     let mut story = Story::talking();
     let hold = || work::Hold { contact: CALLER.into(), token: 7 };
-    story.call.phone_holds("qc-7", true);
+    story.call.on_phone_hold("qc-7", true);
     assert_eq!(story.wants(), ["work hold"]);
     story.call.worked(WorkCommand::Hold(hold()), Err(away()));
     assert_eq!(story.wants(), ["work hold"]);
-    story.call.phone_holds("qc-7", false);
+    story.call.on_phone_hold("qc-7", false);
     story.wants();
     // The hold has ended by now.
     story.call.worked(WorkCommand::Hold(hold()), Err(away()));
@@ -401,7 +404,7 @@ fn oversized_caller_data_is_trimmed_to_fit() {
     assert!(arrival.attributes.len() > 20);
     let mut call = Call::arrives(shared(), CALLER, &caller, arrival);
     let enqueue = call.acts().into_iter().find_map(|act| match act {
-        Act::Tell(Command::Enqueue(enqueue)) => Some(enqueue),
+        Act::Submit(Command::Enqueue(enqueue)) => Some(enqueue),
         _ => None,
     });
     let attributes = enqueue.expect("it comes in").attributes;
@@ -434,14 +437,14 @@ fn time_limit_is_minutes_when_waiting_and_hours_when_talking() {
         before.filter_map(|request| limit(&request)).collect()
     };
     let mut story = Story::waiting();
-    story.call.renew_limit(true);
+    story.call.renew_time_limit(true);
     assert_eq!(limits(&mut story), [MINUTES]);
     // The cluster does not respond. An announcement does not renew the limit.
-    story.call.renew_limit(false);
-    story.call.handle_alarm(Alarm::Announce(1));
+    story.call.renew_time_limit(false);
+    story.call.on_timer(Alarm::Announce(1));
     story.call.announce(Some(QueueEstimate { ahead: 0, wait: None }));
     story.call.said("qc-say-pbx1-1.0-2");
-    assert_eq!(story.call.there.sound(CALLER), there::Sound::Music);
+    assert_eq!(story.call.there.sound(CALLER), there::ChannelAudio::Music);
     assert!(limits(&mut story).is_empty());
     story.ring(7, "anna", true);
     story.call.started("qc-7");
@@ -449,7 +452,7 @@ fn time_limit_is_minutes_when_waiting_and_hours_when_talking() {
     assert!(limits(&mut story).is_empty());
     story.accepts(7);
     assert_eq!(limits(&mut story), [HOURS]);
-    story.call.renew_limit(false);
+    story.call.renew_time_limit(false);
     assert_eq!(limits(&mut story), [HOURS]);
     story.happens(Happened::Held(nothing()));
     assert_eq!(limits(&mut story), [MINUTES]);
@@ -457,7 +460,7 @@ fn time_limit_is_minutes_when_waiting_and_hours_when_talking() {
     assert_eq!(limits(&mut story), [HOURS]);
     // The dial plan may connect the customer to another party.
     let mut story = Story::waiting();
-    story.call.leaves_the_house("+380441234567");
+    story.call.transfer_external("+380441234567");
     assert_eq!(limits(&mut story), [HOURS]);
 }
 
@@ -475,14 +478,14 @@ fn hang_up_that_overtakes_enqueue_is_resent() {
     story.call.left(CALLER);
     story.wants();
     let gone = stored::contact_command::HangUp { contact: CALLER.into() };
-    story.call.handle_answer(Command::HangUp(gone.clone()), Err(refused()));
+    story.call.on_command_result(Command::HangUp(gone.clone()), Err(refused()));
     assert!(story.wants().is_empty());
     story.enqueued(Ok(in_queue()));
     assert_eq!(story.wants(), ["tell hang-up"]);
     // The customer is gone when the offer arrives, so no phone rings.
     story.ring(7, "anna", true);
     assert!(story.wants().is_empty());
-    story.call.handle_answer(Command::HangUp(gone), Ok(done()));
+    story.call.on_command_result(Command::HangUp(gone), Ok(done()));
     assert_eq!(story.wants(), ["forget"]);
 }
 
@@ -490,14 +493,14 @@ fn hang_up_that_overtakes_enqueue_is_resent() {
 fn announcements_start_even_if_music_is_already_playing() {
     let arrival = Arrival { queue: "support".into(), ..Arrival::default() };
     let mut story = Story { call: Call::arrives(shared(), CALLER, &caller(), arrival) };
-    story.call.handle_alarm(Alarm::Arriving);
+    story.call.on_timer(Alarm::Arriving);
     story.wants();
     story.enqueued(Ok(in_queue()));
     assert_eq!(story.wants(), ["wake announce"]);
     // The customer is transferred from hold to another queue. The last announcement fell due during
     // the conversation.
     let mut story = Story::talking();
-    story.call.handle_alarm(Alarm::Announce(1));
+    story.call.on_timer(Alarm::Announce(1));
     story.happens(Happened::Held(nothing()));
     story.wants();
     story.happens(Happened::Transferred(Transferred::default()));
@@ -510,7 +513,7 @@ fn enqueue_timeout_returns_caller_to_dial_plan() {
     let arrival = Arrival { queue: "support".into(), ..Arrival::default() };
     let mut story = Story { call: Call::arrives(shared, CALLER, &caller(), arrival) };
     story.wants();
-    story.call.handle_alarm(Alarm::Arriving);
+    story.call.on_timer(Alarm::Arriving);
     assert_eq!(story.wants(), ["POST answer", "POST moh"]);
     story.enqueued(Err(away()));
     let wants = story.wants();

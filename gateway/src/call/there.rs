@@ -10,7 +10,7 @@ use crate::ari::Bridge;
 
 /// The audio that a channel plays.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) enum Sound {
+pub(super) enum ChannelAudio {
     #[default]
     Silence,
     /// Ringback, because the call has not been answered yet.
@@ -30,7 +30,7 @@ pub(super) enum Sound {
 /// The known state of a channel.
 #[derive(Debug, Default)]
 pub(super) struct Line {
-    pub sound: Sound,
+    pub sound: ChannelAudio,
     /// Whether the phone has the other party on hold, or `None` if it has not reported since the
     /// last connection to Asterisk.
     pub holds: Option<bool>,
@@ -52,7 +52,7 @@ impl There {
         self.lines.entry(channel.to_owned()).or_default()
     }
 
-    pub fn sound(&self, channel: &str) -> Sound {
+    pub fn sound(&self, channel: &str) -> ChannelAudio {
         self.lines.get(channel).map(|line| line.sound.clone()).unwrap_or_default()
     }
 
@@ -66,7 +66,7 @@ impl There {
     }
 
     /// Returns whether two channels are in the same bridge.
-    pub fn are_together(&self, one: &str, other: &str) -> bool {
+    pub fn is_bridged_with(&self, one: &str, other: &str) -> bool {
         self.bridge_of(one).is_some_and(|bridge| bridge.has(other))
     }
 

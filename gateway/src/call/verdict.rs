@@ -12,32 +12,32 @@ use proto::stored::v1::work_command as work;
 use super::customer::Customer;
 use super::hold::Hold;
 use super::leg::{Leg, Stage};
-use super::there::Sound;
-use super::{Act, Alarm, Arrival, Awaits, Call, Course, Standing};
+use super::there::ChannelAudio;
+use super::{Act, Alarm, Arrival, Call, Course, PendingConfirmation, Standing};
 use crate::ari::Request;
 use crate::ari::cause::ANSWERED_ELSEWHERE;
 
 /// How long after a verdict the events that led to it may still arrive.
-const HEARD_WITHIN: Duration = Duration::from_secs(1);
+const LATE_EVENT_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl Call {
     /// Applies the cluster's verdict on the contact.
     pub fn judge(&mut self, verdict: Verdict) {
         self.standing = self.standing.answered();
-        let awaited = std::mem::replace(&mut self.awaits, Awaits::Nothing);
-        let was_left = awaited == Awaits::VerdictAlone;
+        let awaited = std::mem::replace(&mut self.awaits, PendingConfirmation::Nothing);
+        let was_left = awaited == PendingConfirmation::VerdictAgentGone;
         let has_talked = was_left || self.has_talked();
         match verdict {
             Verdict::Waiting => {
                 self.standing = Standing::In;
-                if self.owes_hang_up() {
-                    return self.owe_hang_up();
+                if self.is_hang_up_due() {
+                    return self.report_hang_up();
                 }
-                if self.was_served_unheard() {
+                if self.withdraw_if_served() {
                     return;
                 }
-                self.drop_spare();
-                self.end_questions();
+                self.drop_spare_leg();
+                self.end_consultations();
                 self.drop_leg(ANSWERED_ELSEWHERE);
             }
             Verdict::WithAgent(token) => {
@@ -49,11 +49,11 @@ impl Call {
                     self.tell(Command::Bridged(Bridged { contact, token }));
                 }
                 match self.is_alone(&self.contact) {
-                    true => self.acts.push(Act::LookUpAlone(token.0)),
-                    false => self.is_with_agent(token.0),
+                    true => self.acts.push(Act::LookUpAgentlessHandling(token.0)),
+                    false => self.on_assigned_verdict(token.0),
                 }
             }
-            _ if self.outlives_contact() => {}
+            _ if self.detach_if_talking() => {}
             // The customer is on the line but the cluster does not know the contact, so enqueue it
             // again.
             Verdict::Unknown if self.line().is_some() && !has_talked => {
@@ -64,7 +64,7 @@ impl Call {
                     return;
                 }
                 self.drop_agents();
-                self.let_go("handled");
+                self.return_to_dialplan("handled");
                 self.finish();
             }
         }
@@ -73,13 +73,13 @@ impl Call {
     /// Handles a customer whom the cluster has assigned under this offer, but whose agent has no
     /// channel here. `to` is the transfer target, or `None` if the phone has yet to ring or the
     /// agent has hung up.
-    pub fn found_alone(&mut self, token: u64, to: Option<Target>) {
+    pub fn on_agentless_customer(&mut self, token: u64, to: Option<Target>) {
         if self.leg.as_ref().is_some_and(|leg| leg.token != token) {
             return; // The customer has since been offered to another agent, who may be talking.
         }
         match to.filter(|_| self.is_alone(&self.contact)) {
             Some(to) => self.give_to(to, token),
-            None => self.is_with_agent(token),
+            None => self.on_assigned_verdict(token),
         }
     }
 
@@ -92,21 +92,21 @@ impl Call {
         match self.there.sound(&line) {
             // The new call assumes that the channel is up, and would otherwise play inaudible
             // music.
-            Sound::Ringing => self.ask(Request::answer(&line)),
+            ChannelAudio::Ringing => self.ask(Request::answer(&line)),
             // The end of the announcement would also stop the music, which should continue until
             // the new contact starts its own.
-            Sound::Announcement(playback) => self.ask(Request::stop_playing(&playback)),
+            ChannelAudio::Announcement(playback) => self.ask(Request::stop_playing(&playback)),
             _ => {}
         }
         self.customer = Customer::Away;
         let arrival = Arrival { announcement: 0, ..std::mem::take(&mut self.arrival) };
-        self.acts.push(Act::EnterAnew { line, arrival });
+        self.acts.push(Act::Reenqueue { line, arrival });
         true
     }
 
     /// Returns whether customer and agent are still talking although the contact is closed. If so,
     /// marks the call as given up; it continues until one of them hangs up.
-    pub(super) fn outlives_contact(&mut self) -> bool {
+    pub(super) fn detach_if_talking(&mut self) -> bool {
         let (has_customer, is_conference) = (self.line().is_some(), self.is_conference());
         // In a conference, the colleague keeps talking after the agent hangs up.
         let is_there = |leg: &Leg| !leg.is_over() || is_conference;
@@ -115,8 +115,8 @@ impl Call {
         // A hold could no longer be ended, and no callback must follow.
         leg.hold = Hold::No;
         self.course = Course::Waits;
-        if std::mem::replace(&mut self.standing, Standing::GivenUp) != Standing::GivenUp {
-            self.acts.push(Act::TalksOn);
+        if std::mem::replace(&mut self.standing, Standing::Untracked) != Standing::Untracked {
+            self.acts.push(Act::ReportPhoneInUse);
         }
         true
     }
@@ -126,12 +126,12 @@ impl Call {
         self.leg.as_ref().is_some_and(|leg| leg.stage == Stage::HungUp)
     }
 
-    fn is_with_agent(&mut self, token: u64) {
-        if self.owes_hang_up() {
-            return self.owe_hang_up();
+    fn on_assigned_verdict(&mut self, token: u64) {
+        if self.is_hang_up_due() {
+            return self.report_hang_up();
         }
         let is_another = self.leg.as_ref().is_none_or(|leg| leg.token != token);
-        if is_another && self.was_served_unheard() {
+        if is_another && self.withdraw_if_served() {
             return;
         }
         let contact = self.contact.clone();
@@ -149,16 +149,16 @@ impl Call {
             }
             _ => {
                 self.drop_leg(ANSWERED_ELSEWHERE);
-                self.is_to_hear(token, contact);
+                self.await_offer_event(token, contact);
             }
         }
     }
 
     /// Waits for the event of an offer named in a verdict. The event may follow shortly, or may
     /// have gone to a connector that did not handle it.
-    pub(super) fn is_to_hear(&mut self, token: u64, contact: String) {
+    pub(super) fn await_offer_event(&mut self, token: u64, contact: String) {
         self.unheard.insert(token, contact);
-        self.wake(HEARD_WITHIN, Alarm::Unheard(token));
+        self.wake(LATE_EVENT_TIMEOUT, Alarm::Unheard(token));
     }
 
     pub(super) fn is_heard(&mut self, event: &Happened) {
@@ -171,12 +171,12 @@ impl Call {
     }
 
     /// Fails an offer whose event never arrived.
-    pub(super) fn was_not_told(&mut self, token: u64) {
+    pub(super) fn on_offer_event_timeout(&mut self, token: u64) {
         let Some(contact) = self.unheard.remove(&token) else { return };
-        match contact == self.contact && self.is_to_be_called() {
+        match contact == self.contact && self.is_awaiting_callback() {
             // Without a reason this would count as a failed attempt, although the customer was
             // never dialled.
-            true => self.tell_failure(&contact, token, stored::BridgeFailure::NoLine),
+            true => self.report_offer_failure(&contact, token, stored::BridgeFailure::NoLine),
             false => self.tell(Command::BridgeFailed(BridgeFailed { contact, token })),
         }
     }

@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use super::leg::Stage;
-use super::there::Sound;
+use super::there::ChannelAudio;
 use super::{Act, Alarm, Call, Standing};
 use crate::ari::Request;
 
@@ -21,13 +21,14 @@ pub struct QueueEstimate {
 
 impl Call {
     /// Schedules the next announcement if the customer is queued and none is scheduled.
-    pub(super) fn plan_announcement(&mut self) {
+    pub(super) fn schedule_announcement(&mut self) {
         let sound = self.line().map(|line| self.there.sound(&line));
-        let hears_queue = matches!(sound, Some(Sound::Music | Sound::Announcement(_)));
+        let hears_queue =
+            matches!(sound, Some(ChannelAudio::Music | ChannelAudio::Announcement(_)));
         // Music also plays on hold and before the cluster has responded, when there is nothing to
         // announce.
         let is_on_hold = self.leg.as_ref().is_some_and(|leg| leg.stage == Stage::Talks);
-        if !hears_queue || is_on_hold || self.standing == Standing::Entering {
+        if !hears_queue || is_on_hold || self.standing == Standing::Enqueuing {
             self.arrival.announcement = 0;
         } else if self.arrival.announcement == 0
             && let Some(every) = self.shared.config.waiting.announce_every
@@ -38,7 +39,7 @@ impl Call {
         }
     }
 
-    pub(super) fn time_to_announce(&mut self, count: u32) {
+    pub(super) fn on_announcement_due(&mut self, count: u32) {
         if count != self.arrival.announcement {
             return;
         }
@@ -57,7 +58,7 @@ impl Call {
             let offer = self.shared.config.waiting.callback_sound.as_ref();
             media.extend(offer.map(|sound| format!("sound:{sound}")));
         }
-        let waits = self.waits() && self.hears_music() && !media.is_empty();
+        let waits = self.waits() && self.is_playing_queue_music() && !media.is_empty();
         let Some(line) = self.line().filter(|_| waits) else {
             self.arrival.announcement = 0;
             return;
@@ -68,17 +69,17 @@ impl Call {
         // Asterisk starts the music after the announcement, even if the connector has exited by
         // then.
         self.ask(Request::music(&line, &self.shared.config.waiting.music));
-        self.there.line(&line).sound = Sound::Announcement(playback);
+        self.there.line(&line).sound = ChannelAudio::Announcement(playback);
     }
 
     /// Handles the end of a playback. After an announcement, the music resumes.
     pub fn said(&mut self, playback: &str) {
-        if let Some(ear) = self.beeped(playback) {
+        if let Some(ear) = self.on_beep_finished(playback) {
             return self.listen(&ear);
         }
         let Some(line) = self.line() else { return };
-        if self.there.sound(&line) == Sound::Announcement(playback.to_owned()) {
-            self.there.line(&line).sound = Sound::Music;
+        if self.there.sound(&line) == ChannelAudio::Announcement(playback.to_owned()) {
+            self.there.line(&line).sound = ChannelAudio::Music;
             self.arrival.announcement = 0;
         }
     }

@@ -8,28 +8,28 @@ use crate::call::{Arrival, Call};
 
 impl Connector {
     pub(super) fn started(&mut self, args: &[String], channel: &Channel) {
-        self.phone_is_free(&channel.id);
+        self.untrack_phone_channel(&channel.id);
         match args.first().map(String::as_str) {
             Some("call") => self.arrives(args, channel),
             Some("dial") if channel.variable("QC_TOKEN").is_none() => self.dials(args, channel),
-            Some("duty") => self.key_of_duty(args, channel),
-            Some("player") => self.player_started(channel),
-            Some("csat") => self.opinion(args, channel),
-            Some("left") => self.phone_has_left(channel),
-            None if self.is_sent(channel) => self.line_is_sent(channel),
+            Some("duty") => self.on_feature_code(args, channel),
+            Some("player") => self.on_player_started(channel),
+            Some("csat") => self.on_csat_rating(args, channel),
+            Some("left") => self.on_local_phone_gone(channel),
+            None if self.is_sent(channel) => self.on_channel_transferred(channel),
             // The channel's call has ended, or belonged to a previous connector.
-            _ if self.call_of(&channel.id).is_none() => {
+            _ if self.call_for_channel(&channel.id).is_none() => {
                 self.ask(Request::hang_up(&channel.id, NORMAL));
             }
             _ => self.with_owner(&channel.id, |call, id| call.started(id)),
         }
         if self.is_other_call(&channel.id) {
-            self.see_phone(channel);
+            self.track_phone_channel(channel);
         }
     }
 
     pub(super) fn arrives(&mut self, args: &[String], channel: &Channel) {
-        let owner = self.call_of(&channel.id);
+        let owner = self.call_for_channel(&channel.id);
         if owner.is_some_and(|call| call.has_line(&channel.id)) {
             return; // Already found by reconciliation.
         }
@@ -43,7 +43,7 @@ impl Connector {
         // The caller may have been queued before and returned through the dial plan.
         let contact = match channel.variable("QC_CONTACT") {
             None => channel.id.clone(),
-            Some(before) => next_visit(&channel.id, before),
+            Some(before) => next_contact_id(&channel.id, before),
         };
         let call = Call::arrives(self.shared.clone(), &contact, channel, arrival);
         self.take_in(call);
@@ -51,7 +51,7 @@ impl Connector {
 
     /// Enqueues a waiting caller again after their contact was closed.
     pub(super) fn enters_anew(&mut self, before: &str, line: String, arrival: Arrival) {
-        let contact = next_visit(&line, before);
+        let contact = next_contact_id(&line, before);
         let channel = Channel { id: line, state: "Up".to_owned(), ..Channel::default() };
         tracing::info!(contact, before, "a caller enters again whose contact was given up");
         self.take_in(Call::arrives(self.shared.clone(), &contact, &channel, arrival));
@@ -60,7 +60,7 @@ impl Connector {
 
 /// Returns the contact id for a call that re-enters a queue: the channel id plus a visit number.
 /// Reusing the old id would only replay the closed contact's responses.
-fn next_visit(channel: &str, before: &str) -> String {
+fn next_contact_id(channel: &str, before: &str) -> String {
     let visit =
         before.strip_prefix(channel).and_then(|rest| rest.strip_prefix(".v")?.parse::<u32>().ok());
     format!("{channel}.v{}", visit.unwrap_or(1).saturating_add(1))
@@ -72,8 +72,8 @@ mod tests {
 
     #[test]
     fn each_queue_visit_gets_new_contact_id() {
-        let second = next_visit("pbx1-17.0", "pbx1-17.0");
+        let second = next_contact_id("pbx1-17.0", "pbx1-17.0");
         assert_eq!(second, "pbx1-17.0.v2");
-        assert_eq!(next_visit("pbx1-17.0", &second), "pbx1-17.0.v3");
+        assert_eq!(next_contact_id("pbx1-17.0", &second), "pbx1-17.0.v3");
     }
 }

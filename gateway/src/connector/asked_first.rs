@@ -23,9 +23,9 @@ use crate::call::{Call, Inventory};
 /// The variable on the customer's channel. `7,202,borys` means that the agent of offer 7 dialled
 /// 202 and the phone `borys` answered. The last two fields are empty if the second call was
 /// inbound.
-const ASKED: &str = "QC_ASKED";
+const SECOND_CALL_VARIABLE: &str = "QC_ASKED";
 /// The Asterisk variable that holds the peer of a dialled call.
-const PEER: &str = "DIALEDPEERNAME";
+const DIALLED_PEER_VARIABLE: &str = "DIALEDPEERNAME";
 /// The application that Asterisk shows on a called phone's channel.
 const CALLED: &str = "AppDial";
 
@@ -76,23 +76,24 @@ impl Alone {
 
 impl Connector {
     /// Returns the customer's call if `line` is a second call on its agent's phone.
-    fn call_beside(&self, line: &Channel) -> Option<&Call> {
+    fn primary_call_for(&self, line: &Channel) -> Option<&Call> {
         let phone = line.phone().filter(|_| !is_customers(line))?;
-        let is_at = |call: &&Call| call.agents_phone() == Some(phone) && !call.owns(&line.id);
+        let is_at =
+            |call: &&Call| call.agents_phone() == Some(phone) && !call.owns_channel(&line.id);
         self.calls.values().find(is_at)
     }
 
     /// Records a phone's answered second call, if its agent has a customer.
-    pub(super) fn note_second(&mut self, line: &Channel) {
-        let Some(call) = self.call_beside(line) else { return };
+    pub(super) fn record_second_call(&mut self, line: &Channel) {
+        let Some(call) = self.primary_call_for(line) else { return };
         let (Some(customer), Some((agent, token))) = (call.line(), call.agent()) else { return };
         // After a restart, a trunk to another site is indistinguishable from a phone.
         let (agent, there) = (agent.to_owned(), self.agent_of(line.phone().unwrap_or_default()));
         let was_called = line.dialplan.app_name == CALLED;
         let to = if was_called { String::new() } else { line.dialplan.exten.clone() };
-        let asked = self.ask_for(&line.id, Request::variable(&line.id, PEER));
+        let asked = self.ask_for(&line.id, Request::variable(&line.id, DIALLED_PEER_VARIABLE));
         let line = line.id.clone();
-        self.run_errand(async move {
+        self.spawn_request(async move {
             if there.await.ok().flatten() != Some(agent) {
                 return None;
             }
@@ -103,38 +104,39 @@ impl Connector {
     }
 
     /// Stores the second call's target once it is known, unless that call has already ended.
-    pub(super) fn second_is_known(&mut self, line: &str, customer: &str, noted: &str) {
+    pub(super) fn store_second_call_target(&mut self, line: &str, customer: &str, noted: &str) {
         if self.phones.elsewhere.has_line(line) || self.owners.get(line).is_some() {
-            self.ask(Request::set(customer, ASKED, noted));
+            self.ask(Request::set(customer, SECOND_CALL_VARIABLE, noted));
         }
     }
 
     /// Clears the stored second call when its channel ends, since the agent may return to the
     /// customer.
-    pub(super) fn forget_second(&mut self, line: &Channel) {
-        if let Some(customer) = self.call_beside(line).and_then(Call::line) {
-            self.ask(Request::set(&customer, ASKED, ""));
+    pub(super) fn clear_second_call(&mut self, line: &Channel) {
+        if let Some(customer) = self.primary_call_for(line).and_then(Call::line) {
+            self.ask(Request::set(&customer, SECOND_CALL_VARIABLE, ""));
         }
     }
 
     /// Clears the stored second calls that ended unobserved.
-    pub(super) fn forget_ended_seconds(&mut self, there: &Inventory) {
+    pub(super) fn clear_ended_second_calls(&mut self, there: &Inventory) {
         let others = there.channels.values().filter(|line| !is_customers(line));
         let phones: HashSet<&str> = others.filter_map(Channel::phone).collect();
         let has_one = |call: &&Call| call.agents_phone().is_some_and(|at| !phones.contains(at));
         let customers: Vec<_> =
             self.calls.values().filter(has_one).filter_map(Call::line).collect();
         for customer in customers {
-            self.ask(Request::set(&customer, ASKED, ""));
+            self.ask(Request::set(&customer, SECOND_CALL_VARIABLE, ""));
         }
     }
 
     /// Looks up what to do with a customer whose agent has no channel.
-    pub(super) fn look_up_alone(&mut self, contact: &str, token: u64) {
+    pub(super) fn look_up_agentless_handling(&mut self, contact: &str, token: u64) {
         let line = self.calls.get(contact).and_then(Call::line);
-        let noted = line.map(|line| self.ask_for(&line, Request::variable(&line, ASKED)));
+        let noted =
+            line.map(|line| self.ask_for(&line, Request::variable(&line, SECOND_CALL_VARIABLE)));
         let (directory, contact) = (self.cluster.directory.clone(), contact.to_owned());
-        self.run_errand(async move {
+        self.spawn_request(async move {
             // If the lookup fails, assume that the agent hung up.
             let live = directory.contact(&contact, true).await.unwrap_or_default();
             let noted = match noted {
@@ -152,14 +154,14 @@ impl Connector {
             Alone::Waits(queue) => Some(Target::Queue(queue)),
             Alone::PassedOn(SecondCall { to, asked }, queue) => {
                 let found = self.colleague(&to, asked);
-                return self.run_errand(async move {
+                return self.spawn_request(async move {
                     // Fall back to the queue rather than risk an unintended external transfer.
                     let to = found.await.ok().flatten().or(Some(Target::Queue(queue)));
-                    Some(Done::PassesOn { contact, token, to })
+                    Some(Done::TransferTarget { contact, token, to })
                 });
             }
         };
-        self.with_call(&contact, |call| call.found_alone(token, to));
+        self.with_call(&contact, |call| call.on_agentless_customer(token, to));
     }
 }
 

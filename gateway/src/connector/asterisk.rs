@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::inquiries::Inquiries;
+use super::inquiries::PendingQueries;
 use super::transfer_fault::TransferFault;
 use super::{Connector, Due};
 use crate::ari::{Event, Heard, Link, Request};
@@ -14,12 +14,12 @@ use crate::config::Config;
 use crate::error::GatewayError;
 
 /// Once Asterisk has been unreachable for this long, its callers are no longer offered.
-const AWAY_FOR: Duration = Duration::from_secs(1);
+const UNREACHABLE_TIMEOUT: Duration = Duration::from_secs(1);
 /// Once connections have been refused for this long, Asterisk is considered to have exited. If only
 /// its HTTP server restarts, it returns sooner and its calls survive.
-pub(super) const ENDED_AFTER: Duration = Duration::from_secs(10);
+pub(super) const EXITED_TIMEOUT: Duration = Duration::from_secs(10);
 /// Event types that are filtered out as unused. They make up most of Asterisk's events.
-const LEFT_OUT: [&str; 9] = [
+const FILTERED_EVENTS: [&str; 9] = [
     "ChannelVarset",
     "ChannelDialplan",
     "ChannelConnectedLine",
@@ -51,7 +51,7 @@ pub(super) struct Asterisk {
     pub reach: Reach,
     /// Requests whose responses a call is waiting for.
     pub asked: HashMap<u64, (String, Asked)>,
-    pub inquiries: Inquiries,
+    pub inquiries: PendingQueries,
     pub transfer_fault: TransferFault,
 }
 
@@ -62,7 +62,7 @@ impl Asterisk {
             link: Link::open(config.asterisk.clone()),
             reach: Reach::Never { is_away: false },
             asked: HashMap::new(),
-            inquiries: Inquiries::default(),
+            inquiries: PendingQueries::default(),
             transfer_fault: TransferFault::default(),
         }
     }
@@ -75,7 +75,7 @@ impl Asterisk {
 }
 
 impl Connector {
-    pub(super) fn handle_asterisk(&mut self, heard: Heard) -> Result<(), GatewayError> {
+    pub(super) fn on_asterisk_message(&mut self, heard: Heard) -> Result<(), GatewayError> {
         match heard {
             Heard::Open => {
                 tracing::info!(site = %self.shared.config.site, "connected with Asterisk");
@@ -84,9 +84,9 @@ impl Connector {
                 {
                     self.timeline.note(Instant::now(), Due::Recordings);
                 }
-                self.ask_for_version();
+                self.request_version();
                 let application = self.shared.config.asterisk.application.clone();
-                self.ask(Request::filter(&application, &LEFT_OUT));
+                self.ask(Request::filter(&application, &FILTERED_EVENTS));
                 // Subscribe to this site's phones, to see their transfers even in calls hosted by
                 // another site.
                 self.ask(Request::subscribe(&application, "endpoint:PJSIP"));
@@ -103,13 +103,13 @@ impl Connector {
                 self.transfers.lost_touch();
                 self.phones.lost_touch();
                 self.calls.values_mut().for_each(Call::lost_touch);
-                self.reconciliation.is_connected_anew();
+                self.reconciliation.on_reconnected();
                 self.reconcile();
                 // The response follows reconciliation, so the calls on each endpoint are known by
                 // then.
-                self.ask_for_states();
+                self.request_endpoint_states();
             }
-            Heard::Lost { why, has_ended } => self.asterisk_is_lost(&why, has_ended),
+            Heard::Lost { why, has_ended } => self.on_asterisk_lost(&why, has_ended),
             Heard::Refused { why } => {
                 if let Reach::Never { .. } = self.asterisk.reach {
                     return Err(GatewayError::Refused { why });
@@ -118,12 +118,12 @@ impl Connector {
                 tracing::error!(why, "Asterisk refuses the connector");
             }
             Heard::Answered { number, status, body } => {
-                if self.is_stock(number, status, &body)
+                if self.on_inventory_response(number, status, &body)
                     || self.asterisk.inquiries.is_answer(number, status, &body)
-                    || self.is_version(number, &body)
-                    || self.is_frequency(number, &body)
-                    || self.are_states(number, &body)
-                    || self.is_player(number, status)
+                    || self.on_version_response(number, &body)
+                    || self.on_probe_settings(number, &body)
+                    || self.on_endpoint_states(number, &body)
+                    || self.on_player_response(number, status)
                 {
                     return Ok(());
                 }
@@ -131,16 +131,16 @@ impl Connector {
                     self.with_call(&contact, |call| call.answered(asked, status));
                 }
             }
-            Heard::Event(event) => return self.handle_event(*event),
+            Heard::Event(event) => return self.on_ari_event(*event),
         }
         Ok(())
     }
 
-    fn asterisk_is_lost(&mut self, why: &str, has_ended: bool) {
+    fn on_asterisk_lost(&mut self, why: &str, has_ended: bool) {
         let now = Instant::now();
         if let Reach::Connected | Reach::Never { is_away: false } = self.asterisk.reach {
             tracing::warn!(why, "Asterisk is away; calls that are up go on");
-            self.timeline.note(now + AWAY_FOR, Due::Leave);
+            self.timeline.note(now + UNREACHABLE_TIMEOUT, Due::Leave);
         }
         self.asterisk.reach = match self.asterisk.reach {
             Reach::Never { .. } => Reach::Never { is_away: true },
@@ -149,64 +149,64 @@ impl Connector {
             }
             _ => {
                 if has_ended {
-                    self.timeline.note(now + ENDED_AFTER, Due::FreeAgents);
+                    self.timeline.note(now + EXITED_TIMEOUT, Due::FreeAgents);
                 }
                 Reach::Away { refused_since: has_ended.then_some(now) }
             }
         };
     }
 
-    fn handle_event(&mut self, event: Event) -> Result<(), GatewayError> {
+    fn on_ari_event(&mut self, event: Event) -> Result<(), GatewayError> {
         match event {
             Event::StasisStart { args, channel, replace_channel } => match replace_channel {
                 Some(replaced) => self.is_replaced(&replaced.id, &channel),
                 None => self.started(&args, &channel),
             },
             Event::ChannelCreated { channel } => {
-                self.see_customer(&channel);
-                self.see_phone(&channel);
+                self.track_customer_channel(&channel);
+                self.track_phone_channel(&channel);
             }
             Event::ChannelStateChange { channel } => {
-                self.see_customer(&channel);
-                self.see_phone(&channel);
+                self.track_customer_channel(&channel);
+                self.track_phone_channel(&channel);
                 self.guard(&channel);
                 if self.owners.get(&channel.id).is_none() {
-                    self.protect_line(&channel);
+                    self.protect_channel(&channel);
                 }
                 let is_up = channel.is_up();
-                self.player_rings(&channel.id);
+                self.on_player_ringing(&channel.id);
                 if is_up {
-                    self.player_is_up(&channel.id);
-                    self.note_second(&channel);
+                    self.on_player_answered(&channel.id);
+                    self.record_second_call(&channel);
                 }
                 self.with_owner(&channel.id, |call, id| call.changed(id, is_up));
             }
             Event::ChannelHangupRequest { channel } | Event::StasisEnd { channel } => {
-                self.leaves_connector(&channel);
+                self.on_stasis_end(&channel);
                 self.unowned.keys.remove(&channel.id);
-                self.leaves_pair(&channel.id);
+                self.on_pair_channel_ended(&channel.id);
                 self.transfers.hangs_up(&channel.id);
                 // For an agent's channel, the cause arrives when it is destroyed.
                 self.with_owner(&channel.id, |call, id| call.left(id));
             }
             Event::ChannelDestroyed { channel, cause } => {
                 tracing::debug!(channel = channel.id, cause, "a line is gone");
-                self.forget_second(&channel);
-                self.phone_is_free(&channel.id);
-                self.customer_is_gone(&channel.id);
-                self.far_line_is_gone(&channel.id);
-                self.leaves_pair(&channel.id);
-                self.line_has_ended(&channel.id, cause);
-                self.transferred_line_is_gone(&channel.id);
+                self.clear_second_call(&channel);
+                self.untrack_phone_channel(&channel.id);
+                self.on_customer_channel_gone(&channel.id);
+                self.on_remote_channel_gone(&channel.id);
+                self.on_pair_channel_ended(&channel.id);
+                self.on_channel_ended(&channel.id, cause);
+                self.on_transfer_channel_ended(&channel.id);
                 self.unowned.keys.remove(&channel.id);
-                self.player_is_over(&channel.id, cause);
+                self.on_player_ended(&channel.id, cause);
             }
             Event::ChannelHold { channel } => {
-                self.with_owner(&channel.id, |call, id| call.phone_holds(id, true));
+                self.with_owner(&channel.id, |call, id| call.on_phone_hold(id, true));
             }
             Event::ChannelUnhold { channel } => {
-                self.is_off_hold(&channel);
-                self.with_owner(&channel.id, |call, id| call.phone_holds(id, false));
+                self.on_unhold(&channel);
+                self.with_owner(&channel.id, |call, id| call.on_phone_hold(id, false));
             }
             Event::ChannelDtmfReceived { channel, digit, duration_ms } => {
                 let lasts = Duration::from_millis(duration_ms);
@@ -230,15 +230,15 @@ impl Connector {
                 let other = (*other, transfer_target.map(|channel| *channel));
                 let transfer = crate::ari::Transfer::joined([one, other]);
                 if let Some(transfer) = transfer {
-                    self.has_joined(transfer, result == "Success");
+                    self.on_native_transfer(transfer, result == "Success");
                 }
             }
             Event::BridgeBlindTransfer { result, channel, exten, replace_channel } => {
                 if result == "Success" && replace_channel.is_some_and(|by| self.is_sent(&by)) {
-                    self.phone_has_sent(*channel, exten);
+                    self.on_blind_transfer(*channel, exten);
                 }
             }
-            Event::PeerStatusChange { endpoint } => self.endpoint_changes(&endpoint),
+            Event::PeerStatusChange { endpoint } => self.on_endpoint_changed(&endpoint),
             Event::PlaybackFinished { playback } => {
                 self.with_owner(&playback.id, |call, id| call.said(id));
                 self.owners.remove(&playback.id);

@@ -8,19 +8,19 @@ use proto::stored::v1::contact_event::{Event as Happened, Overheard};
 use super::Connector;
 use crate::ari::Request;
 use crate::call::{Asker, Call};
-use crate::phone_agents::PhoneAgentNews;
+use crate::phone_agents::PhoneAgentEvent;
 
 impl Connector {
-    pub(super) fn handle_cluster(&mut self, news: IngressNews) {
+    pub(super) fn on_cluster_event(&mut self, news: IngressNews) {
         match news {
             IngressNews::Attached { endpoint, streams } => {
                 tracing::info!(endpoint, streams, "connected with the cluster");
-                self.phones.far.has_cluster(self.streams.is_attached());
-                self.look_for_nodes();
+                self.phones.far.on_cluster_connected(self.streams.is_attached());
+                self.discover_nodes();
                 if streams == 1 {
                     // The last reconciliation may have had no response, or one from the other side
                     // (cluster or island).
-                    self.look_for_lost();
+                    self.find_lost_calls();
                 }
             }
             IngressNews::Detached { endpoint, why, streams } => {
@@ -32,7 +32,7 @@ impl Connector {
             }
             IngressNews::Answered { tag, command, result } => {
                 self.streams.is_answered(tag);
-                self.on_answer(command, result);
+                self.on_cluster_response(command, result);
                 self.streams.end_retry();
             }
             // Already delivered by the previous streams.
@@ -48,7 +48,9 @@ impl Connector {
                 tracing::debug!(contact, ?verdict);
                 match self.questions.get(&contact).cloned() {
                     Some(about) => {
-                        self.with_call(&about, |call| call.judge_question(&contact, verdict));
+                        self.with_call(&about, |call| {
+                            call.apply_consult_verdict(&contact, verdict)
+                        });
                     }
                     None => self.with_call(&contact, |call| call.judge(verdict)),
                 }
@@ -56,7 +58,7 @@ impl Connector {
         }
     }
 
-    fn on_answer(&mut self, command: Command, result: Result<Committed, ClientError>) {
+    fn on_cluster_response(&mut self, command: Command, result: Result<Committed, ClientError>) {
         if result.is_ok() {
             self.sides.note_answer();
             self.reconciliation.note_answer();
@@ -66,23 +68,23 @@ impl Connector {
         {
             self.streams.forget_hang_up(contact);
         }
-        if self.sides.is_between() && self.is_unheard_arrival(&command, &result) {
+        if self.sides.is_between() && self.is_unanswered_enqueue(&command, &result) {
             // Retry, so that no caller is rejected just before the other side can serve them.
             return self.tell(command);
         }
-        if self.enters_mended(&command, &result) {
+        if self.retry_corrected_enqueue(&command, &result) {
             return;
         }
-        if let Some(contact) = subject(&command) {
+        if let Some(contact) = command_contact_id(&command) {
             let about = self.questions.get(contact).cloned();
             let contact = about.unwrap_or_else(|| contact.to_owned());
-            self.with_call(&contact, |call| call.handle_answer(command, result));
+            self.with_call(&contact, |call| call.on_command_result(command, result));
         }
     }
 
     /// Returns whether this is an enqueue that the cluster did not answer. Callers who have since
     /// hung up are included, since they belong in the reports.
-    fn is_unheard_arrival(
+    fn is_unanswered_enqueue(
         &self,
         command: &Command,
         result: &Result<Committed, ClientError>,
@@ -108,7 +110,7 @@ impl Connector {
             if let Happened::Overheard(Overheard { phone: Some(phone), .. }) = what {
                 // Consultations cannot be monitored.
                 let mut asker = Asker::new(contact, phone, self.shared.config.site.as_str());
-                return self.tell_asker(asker.hears(stored::ListenerPhone::Unreachable));
+                return self.submit_phone_report(asker.hears(stored::ListenerPhone::Unreachable));
             }
             return self.with_call(&about, |call| call.happened(contact, what));
         }
@@ -129,28 +131,28 @@ impl Connector {
         self.with_call(contact, |call| call.happened(contact, what));
     }
 
-    pub(super) fn handle_phone_agents(&mut self, news: PhoneAgentNews) {
+    pub(super) fn on_phone_agent_event(&mut self, news: PhoneAgentEvent) {
         match news {
-            PhoneAgentNews::Answered { line, is_done } => self.answer_key(line, is_done),
+            PhoneAgentEvent::Answered { line, is_done } => self.answer_feature_code(line, is_done),
             // Another agent is using the phone by now.
-            PhoneAgentNews::IsReady { agent, phone, ready: false }
+            PhoneAgentEvent::Availability { agent, phone, ready: false }
                 if self.phones.agents.agent_at(&phone).is_some_and(|there| there != agent) => {}
-            PhoneAgentNews::IsReady { agent, phone, ready } => {
-                self.phones.agents.note_lamp(&phone, ready);
+            PhoneAgentEvent::Availability { agent, phone, ready } => {
+                self.phones.agents.record_lamp(&phone, ready);
                 if ready {
                     let site = self.shared.config.site.as_str().to_owned();
                     self.check_ready(vec![(agent, stored::Phone { name: phone.clone(), site })]);
                 }
                 self.ask(Request::lamp(&format!("ready-{phone}"), ready));
             }
-            PhoneAgentNews::Over { agent } => self.phones.agents.over(&agent),
+            PhoneAgentEvent::Over { agent } => self.phones.agents.over(&agent),
         }
     }
 
     /// Hangs up contacts that are live in the cluster but no longer have a call here.
     pub(super) fn hang_up_lost(&mut self, contacts: Vec<String>) {
         for contact in contacts {
-            let is_here = self.calls.get(&contact).is_some_and(|call| !call.is_to_be_called());
+            let is_here = self.calls.get(&contact).is_some_and(|call| !call.is_awaiting_callback());
             if !is_here && !self.questions.contains_key(&contact) {
                 tracing::info!(contact, "a call ended while nobody looked");
                 self.tell(Command::HangUp(HangUp { contact }));
@@ -159,7 +161,7 @@ impl Connector {
     }
 }
 
-fn subject(command: &Command) -> Option<&str> {
+fn command_contact_id(command: &Command) -> Option<&str> {
     Some(match command {
         Command::Enqueue(command) => &command.contact,
         Command::HangUp(command) => &command.contact,

@@ -30,7 +30,7 @@ impl Connector {
         let number = self.shared.config.numbers.complete(number);
         let (queue, line) = (queue.clone(), line.clone());
         let agent = self.agent_of(phone);
-        self.run_errand(async move {
+        self.spawn_request(async move {
             let agent =
                 agent.await.inspect_err(|error| tracing::warn!(%error, "whose phone is it?"));
             Some(Done::Dials(Dialled { line, agent: agent.ok().flatten(), queue, number }))
@@ -39,25 +39,25 @@ impl Connector {
 
     /// Continues an outbound call once its agent is known. The cluster must approve the call before
     /// the customer is dialled.
-    pub(super) fn calls_out(&mut self, dialled: Dialled) {
+    pub(super) fn continue_outbound_call(&mut self, dialled: Dialled) {
         let Dialled { line, agent, queue, number } = dialled;
         // The phone may have hung up.
         if !self.unowned.keys.remove(&line.id) {
             return;
         }
-        let Some(agent) = agent.filter(|_| !self.is_on_open_line(&number)) else {
+        let Some(agent) = agent.filter(|_| !self.report_if_connected(&number)) else {
             return self.ask(Request::hang_up(&line.id, BUSY));
         };
         let contact = line.id.clone();
         self.streams.current.hold(&contact, None);
         self.take_in(Call::dialled(self.shared.clone(), &line, &agent, &queue, &number));
         let cluster = self.cluster.clone();
-        self.run_errand(async move {
+        self.spawn_request(async move {
             let calls =
                 Calls { agent, contact: contact.clone(), queue, number, ..Calls::default() };
             let given = cluster.give(Command::Call(calls)).await;
             let given = given.inspect_err(|error| tracing::warn!(%error, "a phone may not call"));
-            Some(Done::Allowed { contact, is_allowed: given.is_ok() })
+            Some(Done::OutboundVerdict { contact, is_allowed: given.is_ok() })
         });
     }
 }

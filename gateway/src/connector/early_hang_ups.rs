@@ -14,26 +14,26 @@ use tokio::time::Instant;
 use super::far::Talk;
 use super::{Connector, Due};
 use crate::ari::{Channel, Request};
-use crate::call::PASSED_ON_WITHIN;
+use crate::call::TRANSFER_TIMEOUT;
 
 /// A hang-up within this time of a transfer request is attributed to the transfer, even a rejected
 /// one, since Asterisk does not report the outcome to these phones.
-const ASKED_WITHIN: Duration = Duration::from_secs(5);
+const TRANSFER_HANG_UP_WINDOW: Duration = Duration::from_secs(5);
 /// Time allowed for Asterisk to take the customer off hold after the phone hangs up. Until then it
 /// cannot send a cause to the other site.
-const OFF_HOLD_WITHIN: Duration = Duration::from_secs(1);
+const UNHOLD_DELAY: Duration = Duration::from_secs(1);
 /// The Q.850 cause that makes the other site's connector requeue the customer.
-const NEEDS_AGENT: u32 = 38;
+const REQUEUE_CAUSE: u32 = 38;
 
 /// A transfer requested by a phone.
 #[derive(Debug)]
 struct Asked {
     at: Instant,
-    stage: Stage,
+    stage: HangUpStage,
 }
 
 #[derive(Debug)]
-enum Stage {
+enum HangUpStage {
     /// The transfer is pending, and the phone is still connected.
     Talks,
     /// The transfer is pending, and the phone has hung up. Holds the channel to the other site.
@@ -43,9 +43,9 @@ enum Stage {
 
 /// What to do with an inter-site channel whose local phone has hung up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Fate {
+enum ChannelAction {
     /// The conversation is over.
-    Ends,
+    EndConversation,
     /// A transfer is pending in the cluster.
     Waits,
     /// The transfer was rejected, and the customer needs another agent.
@@ -62,29 +62,29 @@ impl EarlyHangUps {
     /// Records a phone's transfer request.
     pub fn asks(&mut self, talk: Talk, now: Instant) {
         // Older transfers have been decided.
-        self.asked.retain(|_, asked| now < asked.at + ASKED_WITHIN + PASSED_ON_WITHIN);
-        self.asked.insert(talk, Asked { at: now, stage: Stage::Talks });
+        self.asked.retain(|_, asked| now < asked.at + TRANSFER_HANG_UP_WINDOW + TRANSFER_TIMEOUT);
+        self.asked.insert(talk, Asked { at: now, stage: HangUpStage::Talks });
     }
 
     /// Records that a transfer was rejected. Returns the inter-site channel if the phone has
     /// already hung up.
     fn refused(&mut self, talk: &Talk) -> Option<String> {
         let asked = self.asked.get_mut(talk)?;
-        match std::mem::replace(&mut asked.stage, Stage::Refused) {
-            Stage::HungUp(line) => Some(line),
-            Stage::Talks | Stage::Refused => None,
+        match std::mem::replace(&mut asked.stage, HangUpStage::Refused) {
+            HangUpStage::HungUp(line) => Some(line),
+            HangUpStage::Talks | HangUpStage::Refused => None,
         }
     }
 
     /// Decides what to do with a channel whose phone has hung up.
-    fn hangs_up(&mut self, talk: &Talk, line: &str, now: Instant) -> Fate {
-        let is_early = |asked: &&mut Asked| now < asked.at + ASKED_WITHIN;
+    fn hangs_up(&mut self, talk: &Talk, line: &str, now: Instant) -> ChannelAction {
+        let is_early = |asked: &&mut Asked| now < asked.at + TRANSFER_HANG_UP_WINDOW;
         match self.asked.get_mut(talk).filter(is_early) {
-            None => Fate::Ends,
-            Some(Asked { stage: Stage::Refused, .. }) => Fate::NeedsAgent,
+            None => ChannelAction::EndConversation,
+            Some(Asked { stage: HangUpStage::Refused, .. }) => ChannelAction::NeedsAgent,
             Some(asked) => {
-                asked.stage = Stage::HungUp(line.to_owned());
-                Fate::Waits
+                asked.stage = HangUpStage::HungUp(line.to_owned());
+                ChannelAction::Waits
             }
         }
     }
@@ -92,34 +92,34 @@ impl EarlyHangUps {
 
 impl Connector {
     /// Handles the inter-site channel of a local phone that has hung up.
-    pub(super) fn phone_has_left(&mut self, line: &Channel) {
+    pub(super) fn on_local_phone_gone(&mut self, line: &Channel) {
         let now = Instant::now();
         let talk = Talk::of(line);
         let fate = talk.map(|talk| self.transfers.early_hang_ups.hangs_up(&talk, &line.id, now));
-        match fate.unwrap_or(Fate::Ends) {
-            Fate::Ends => self.ask(Request::go_on(&line.id)),
-            Fate::Waits => {
-                self.timeline.note(now + PASSED_ON_WITHIN, Due::NeedsAgent(line.id.clone()));
+        match fate.unwrap_or(ChannelAction::EndConversation) {
+            ChannelAction::EndConversation => self.ask(Request::go_on(&line.id)),
+            ChannelAction::Waits => {
+                self.timeline.note(now + TRANSFER_TIMEOUT, Due::NeedsAgent(line.id.clone()));
             }
-            Fate::NeedsAgent => self.needs_agent_soon(line.id.clone()),
+            ChannelAction::NeedsAgent => self.schedule_requeue_hang_up(line.id.clone()),
         }
     }
 
     /// Handles the rejection of a local phone's transfer of a customer hosted by another site.
-    pub(super) fn far_transfer_is_refused(&mut self, talk: &Talk) {
+    pub(super) fn on_remote_transfer_rejected(&mut self, talk: &Talk) {
         if let Some(line) = self.transfers.early_hang_ups.refused(talk) {
-            self.needs_agent_soon(line);
+            self.schedule_requeue_hang_up(line);
         }
     }
 
-    fn needs_agent_soon(&mut self, line: String) {
-        self.timeline.note(Instant::now() + OFF_HOLD_WITHIN, Due::NeedsAgent(line));
+    fn schedule_requeue_hang_up(&mut self, line: String) {
+        self.timeline.note(Instant::now() + UNHOLD_DELAY, Due::NeedsAgent(line));
     }
 
     /// Hangs up a channel so that the other site requeues the customer. The channel may have ended
     /// already.
-    pub(super) fn needs_agent(&mut self, line: &str) {
-        self.ask(Request::hang_up(line, NEEDS_AGENT));
+    pub(super) fn hang_up_for_requeue(&mut self, line: &str) {
+        self.ask(Request::hang_up(line, REQUEUE_CAUSE));
     }
 }
 
@@ -135,12 +135,20 @@ mod tests {
     fn channel_is_kept_only_after_recent_transfer_request() {
         let (mut early, asked) = (EarlyHangUps::default(), Instant::now());
         early.asks(talk(7), asked);
-        assert_eq!(early.hangs_up(&talk(8), "trunk", asked), Fate::Ends, "it has another customer");
-        assert_eq!(early.hangs_up(&talk(7), "trunk", asked), Fate::Waits);
+        assert_eq!(
+            early.hangs_up(&talk(8), "trunk", asked),
+            ChannelAction::EndConversation,
+            "it has another customer"
+        );
+        assert_eq!(early.hangs_up(&talk(7), "trunk", asked), ChannelAction::Waits);
         assert_eq!(early.refused(&talk(7)).as_deref(), Some("trunk"));
         assert_eq!(early.refused(&talk(7)), None);
-        let later = asked + ASKED_WITHIN;
-        assert_eq!(early.hangs_up(&talk(7), "trunk", later), Fate::Ends, "they have talked on");
+        let later = asked + TRANSFER_HANG_UP_WINDOW;
+        assert_eq!(
+            early.hangs_up(&talk(7), "trunk", later),
+            ChannelAction::EndConversation,
+            "they have talked on"
+        );
     }
 
     #[test]
@@ -148,9 +156,9 @@ mod tests {
         let (mut early, asked) = (EarlyHangUps::default(), Instant::now());
         early.asks(talk(7), asked);
         assert_eq!(early.refused(&talk(7)), None, "the phone is still there");
-        assert_eq!(early.hangs_up(&talk(7), "trunk", asked), Fate::NeedsAgent);
+        assert_eq!(early.hangs_up(&talk(7), "trunk", asked), ChannelAction::NeedsAgent);
         // The agent tries again with another number.
         early.asks(talk(7), asked);
-        assert_eq!(early.hangs_up(&talk(7), "trunk", asked), Fate::Waits);
+        assert_eq!(early.hangs_up(&talk(7), "trunk", asked), ChannelAction::Waits);
     }
 }

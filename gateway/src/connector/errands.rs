@@ -38,11 +38,11 @@ pub(super) enum Done {
     /// Confirmation that the customer may be dialled for this offer, with the number.
     Number { contact: String, token: u64, number: Option<String> },
     /// The customer must not be dialled for this offer.
-    NotCalled { contact: String, token: u64 },
+    DialDenied { contact: String, token: u64 },
     /// What to do with a customer whose agent has no channel here.
     Alone { contact: String, token: u64, alone: Alone },
     /// The target for such a customer, if the agent was transferring them.
-    PassesOn { contact: String, token: u64, to: Option<Target> },
+    TransferTarget { contact: String, token: u64, to: Option<Target> },
     /// The second call of an agent's phone, as stored on the customer's channel.
     Second { line: String, customer: String, noted: String },
     /// Whether the phone on this channel has the other party on hold.
@@ -56,7 +56,7 @@ pub(super) enum Done {
     /// An outbound call that an agent dialled on the phone.
     Dials(super::dial::Dialled),
     /// Whether the cluster allows the agent's outbound call.
-    Allowed { contact: String, is_allowed: bool },
+    OutboundVerdict { contact: String, is_allowed: bool },
     /// The cluster's current nodes.
     Nodes(Vec<Node>),
     /// Recordings of erased customers.
@@ -79,16 +79,16 @@ pub(super) enum Done {
     InUse { contact: String, token: u64 },
     /// The phone that another site rings on this channel is in another call. `is_told` is whether
     /// the cluster was notified in time.
-    Guarded { line: String, phone: String, contact: String, is_told: bool },
+    PhoneBusy { line: String, phone: String, contact: String, is_told: bool },
     /// The cluster, in this epoch, knows of a conversation hosted by another site.
-    KnowsTalk { talk: super::far::Talk, life: Option<u64> },
+    RemoteCallKnown { talk: super::far::Talk, life: Option<u64> },
     /// The cluster does not know yet that this conversation has ended.
-    FarGoesOn(super::far::Ended),
+    RemoteCallStillOpen(super::far::Ended),
     /// A local phone's channel has ended and the cluster has stranded the contact. The agent may
     /// still count as busy.
-    FarStranded,
+    RemoteCallStranded,
     /// The cluster may still have conversations that ended when Asterisk exited.
-    FreesAgents,
+    StaleCallsRemain,
     /// The channels of customers held at a phone or trunk that has been offline since `since`.
     OnHold { endpoint: String, since: Instant, lines: Vec<String> },
     /// The outcome of a phone's transfer.
@@ -96,13 +96,13 @@ pub(super) enum Done {
 }
 
 /// The channel through which background requests report to the connector.
-pub(super) struct Errands {
+pub(super) struct BackgroundRequests {
     pub does: UnboundedSender<Done>,
     pub done: UnboundedReceiver<Done>,
     retry: Retry<WorkCommand>,
 }
 
-impl Default for Errands {
+impl Default for BackgroundRequests {
     fn default() -> Self {
         let (does, done) = unbounded_channel();
         Self { does, done, retry: Retry::default() }
@@ -111,7 +111,10 @@ impl Default for Errands {
 
 impl Connector {
     /// Runs a request in a background task.
-    pub(super) fn run_errand(&self, errand: impl Future<Output = Option<Done>> + Send + 'static) {
+    pub(super) fn spawn_request(
+        &self,
+        errand: impl Future<Output = Option<Done>> + Send + 'static,
+    ) {
         let does = self.errands.does.clone();
         tokio::spawn(async move {
             if let Some(done) = errand.await {
@@ -121,48 +124,54 @@ impl Connector {
         });
     }
 
-    pub(super) fn errand_done(&mut self, done: Done) {
+    pub(super) fn on_request_done(&mut self, done: Done) {
         match done {
             Done::Work { about, command, happened, result } => {
                 self.errands.retry = Some((command.clone(), happened)).into();
                 self.with_call(&about, |call| call.worked(command, result));
                 self.errands.retry = Retry::default();
             }
-            Done::Known(known) => self.enter_known(*known),
+            Done::Known(known) => self.enqueue_after_lookup(*known),
             Done::Estimate { contact, estimate } => {
                 self.with_call(&contact, |call| call.announce(estimate));
             }
             Done::Number { contact, token, number } => {
-                let call = self.calls.get(&contact).filter(|call| call.is_to_be_called());
+                let call = self.calls.get(&contact).filter(|call| call.is_awaiting_callback());
                 let called = call.map(|call| call.number_to_call(number.as_deref()));
-                match called.is_some_and(|called| self.is_on_open_line(&called)) {
+                match called.is_some_and(|called| self.report_if_connected(&called)) {
                     true => self.with_call(&contact, |call| call.is_on_another_line(token)),
-                    false => self.with_call(&contact, |call| call.found_number(token, number)),
+                    false => {
+                        self.with_call(&contact, |call| call.on_callback_number(token, number))
+                    }
                 }
             }
-            Done::NotCalled { contact, token } => {
-                self.with_call(&contact, |call| call.not_to_be_called(token));
+            Done::DialDenied { contact, token } => {
+                self.with_call(&contact, |call| call.drop_callback(token));
             }
             Done::Alone { contact, token, alone } => self.is_alone(contact, token, alone),
-            Done::PassesOn { contact, token, to } => {
-                self.with_call(&contact, |call| call.found_alone(token, to));
+            Done::TransferTarget { contact, token, to } => {
+                self.with_call(&contact, |call| call.on_agentless_customer(token, to));
             }
             Done::Second { line, customer, noted } => {
-                self.second_is_known(&line, &customer, &noted);
+                self.store_second_call_target(&line, &customer, &noted);
             }
             Done::PhoneHold { contact, phone, holds } => {
-                self.with_call(&contact, |call| call.found_phone_hold(&phone, holds));
+                self.with_call(&contact, |call| call.on_phone_hold_state(&phone, holds));
             }
             Done::Outsider { about, question, number } => {
-                self.with_call(&about, |call| call.found_outsider(&question, number.as_deref()));
+                self.with_call(&about, |call| {
+                    call.dial_external_party(&question, number.as_deref())
+                });
             }
             Done::Recording { contact, part, place } => {
                 self.with_call(&contact, |call| call.ruled(part, place));
             }
             Done::Parts { line, parts } => self.play_parts(&line, &parts),
-            Done::Dials(dialled) => self.calls_out(dialled),
-            Done::Allowed { is_allowed: true, .. } => {}
-            Done::Allowed { contact, .. } => self.with_call(&contact, Call::not_allowed),
+            Done::Dials(dialled) => self.continue_outbound_call(dialled),
+            Done::OutboundVerdict { is_allowed: true, .. } => {}
+            Done::OutboundVerdict { contact, .. } => {
+                self.with_call(&contact, Call::on_outbound_rejected)
+            }
             Done::Nodes(nodes) => self.learn(nodes),
             Done::Keep(keep) => self.archive.review(keep),
             Done::Erased(places) => self.archive.forget(places),
@@ -176,22 +185,24 @@ impl Connector {
                 self.hang_up_lost(contacts);
             }
             Done::Key { agent, phone, line, wish } => self.fulfil(&agent, phone, line, wish),
-            Done::Answered { line, is_done } => self.answer_key(line, is_done),
-            Done::OnOtherCalls(agents) => self.free_phones(agents),
+            Done::Answered { line, is_done } => self.answer_feature_code(line, is_done),
+            Done::OnOtherCalls(agents) => self.release_idle_phones(agents),
             Done::Ready(agents) => self.check_ready(agents),
             Done::InUse { contact, token } => {
                 let why = BridgeFailure::NoLine.into();
                 let failed = BridgeFailedBecause { contact, token, why };
                 self.tell(Command::BridgeFailedBecause(failed));
             }
-            Done::Guarded { line, phone, contact, is_told } => {
+            Done::PhoneBusy { line, phone, contact, is_told } => {
                 self.refuse(&line, phone, &contact, is_told);
             }
-            Done::KnowsTalk { talk, life } => self.phones.far.is_known(&talk, life),
-            Done::FarGoesOn(ended) => self.look_later(ended),
-            Done::FarStranded => self.look_at_phones(),
-            Done::FreesAgents => self.free_agents_later(),
-            Done::OnHold { endpoint, since, lines } => self.are_on_hold(&endpoint, since, lines),
+            Done::RemoteCallKnown { talk, life } => self.phones.far.is_known(&talk, life),
+            Done::RemoteCallStillOpen(ended) => self.schedule_remote_check(ended),
+            Done::RemoteCallStranded => self.reconcile_phone_states(),
+            Done::StaleCallsRemain => self.schedule_agent_release(),
+            Done::OnHold { endpoint, since, lines } => {
+                self.end_offline_holds(&endpoint, since, lines)
+            }
             Done::Transfer(passed_on) => self.passed_on(passed_on),
         }
     }
@@ -201,9 +212,9 @@ impl Connector {
         let (client, about) = (self.cluster.client.clone(), about.to_owned());
         let mut side = self.sides.now.clone();
         let happened = self.errands.retry.event_time(&command);
-        self.run_errand(async move {
+        self.spawn_request(async move {
             let result = tokio::select! {
-                result = client.command(|channel| report(channel, command.clone(), happened)) => result,
+                result = client.command(|channel| send_with_age(channel, command.clone(), happened)) => result,
                 // After a switch between cluster and island, the new side determines the outcome.
                 Ok(()) = side.changed() => {
                     Err(ClientError::Unknown { last: "the connector went over".to_owned() })
@@ -215,16 +226,16 @@ impl Connector {
 
     pub(super) fn look_up_estimate(&self, contact: &str) {
         let (directory, contact) = (self.cluster.directory.clone(), contact.to_owned());
-        self.run_errand(async move {
+        self.spawn_request(async move {
             // Without an estimate, the caller keeps hearing music.
             let estimate = directory.estimate(&contact).await.ok().flatten();
             Some(Done::Estimate { contact, estimate })
         });
     }
 
-    pub(super) fn look_up_outsider(&self, about: &str, question: String) {
+    pub(super) fn look_up_external_number(&self, about: &str, question: String) {
         let (directory, about) = (self.cluster.directory.clone(), about.to_owned());
-        self.run_errand(async move {
+        self.spawn_request(async move {
             match directory.absent(&question, None).await {
                 Ok(Absent::CallBack(number)) => Some(Done::Outsider { about, question, number }),
                 // The agent has ended the consultation.
@@ -240,14 +251,14 @@ impl Connector {
 
     pub(super) fn look_up_number(&self, contact: &str, token: u64) {
         let (directory, contact) = (self.cluster.directory.clone(), contact.to_owned());
-        self.run_errand(async move {
+        self.spawn_request(async move {
             match directory.absent(&contact, Some(token)).await {
                 Ok(Absent::CallBack(number)) => Some(Done::Number { contact, token, number }),
                 Ok(Absent::HungUp) => Some(Done::Calls(vec![contact])),
-                Ok(Absent::Over) => Some(Done::NotCalled { contact, token }),
+                Ok(Absent::Over) => Some(Done::DialDenied { contact, token }),
                 Err(error) => {
                     tracing::warn!(contact, %error, "whom is the agent to call?");
-                    Some(Done::NotCalled { contact, token })
+                    Some(Done::DialDenied { contact, token })
                 }
             }
         });
@@ -259,11 +270,11 @@ pub(super) async fn send(
     channel: tonic::transport::Channel,
     command: WorkCommand,
 ) -> Result<tonic::Response<proto::api::v1::Answer>, tonic::Status> {
-    report(channel, command, Instant::now()).await
+    send_with_age(channel, command, Instant::now()).await
 }
 
 /// Like [`send`], but attaches the age of the event that the command reports.
-async fn report(
+async fn send_with_age(
     channel: tonic::transport::Channel,
     command: WorkCommand,
     happened: Instant,

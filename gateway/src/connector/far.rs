@@ -27,10 +27,10 @@ use crate::call::Call;
 
 /// Time allowed for the other connector to report the end of a channel, and the interval between
 /// further checks.
-const TOLD_WITHIN: Duration = Duration::from_secs(2);
+const REMOTE_REPORT_TIMEOUT: Duration = Duration::from_secs(2);
 /// Time allowed for the cluster to detect the loss of the other connector. Nodes detect a power
 /// failure of its machine after 20 s.
-const MISSED_WITHIN: Duration = Duration::from_secs(60);
+const LOSS_DETECTION_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A contact, and the offer under which a local agent has it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -58,20 +58,20 @@ pub(super) struct Ended {
 
 /// The cluster's view of a conversation whose last local channel has ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum Far {
+enum RemoteCallState {
     /// The agent no longer has the contact.
     Over,
     /// The caller's site is partitioned. The cluster has taken the contact from the agent, and may count the phone as in use.
     Stranded,
     /// The hosting connector will end the conversation.
-    Carried,
+    Hosted,
     /// This agent still has the contact, but the hosting connector or the agent's session is gone.
     Orphaned(String),
     /// The agent was to call the customer back, and no connector has reported the outcome.
     Unreported,
 }
 
-impl Far {
+impl RemoteCallState {
     fn of(live: &ContactStatus, token: u64) -> Self {
         let with = live.with.as_ref().filter(|with| with.token == token);
         let is_callback = live.channel() == stored::Channel::Callback;
@@ -79,14 +79,14 @@ impl Far {
             ("connected" | "held", Some(with)) if live.orphaned => {
                 Self::Orphaned(with.agent.clone())
             }
-            ("connected" | "held", Some(_)) => Self::Carried,
+            ("connected" | "held", Some(_)) => Self::Hosted,
             ("accepted", Some(_)) if is_callback => Self::Unreported,
             // The cluster will check whether the timeout belongs to this offer.
             ("scheduled" | "stranded", _) if is_callback && has_timed_out(&live.way) => {
                 Self::Unreported
             }
             // If the caller's site is partitioned, the contact is stranded after the connect timeout.
-            ("accepted", Some(_)) => Self::Carried,
+            ("accepted", Some(_)) => Self::Hosted,
             ("stranded", _) if !is_callback => Self::Stranded,
             _ => Self::Over,
         }
@@ -104,23 +104,23 @@ fn has_timed_out(way: &[stored::Moment]) -> bool {
 
 /// The channels that other sites have opened to local phones.
 #[derive(Debug, Default)]
-pub(super) struct FarCalls {
-    lines: HashMap<String, Line>,
+pub(super) struct RemoteCalls {
+    lines: HashMap<String, RemoteCallChannel>,
     /// Conversations subscribed to for more than channel state events.
     watched: HashSet<Talk>,
-    cluster: Cluster,
+    cluster: ClusterConnection,
 }
 
 /// The connection to the cluster, with the last known epoch. Recovery and restore start a new
 /// epoch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Cluster {
+enum ClusterConnection {
     Connected(Option<u64>),
     /// Disconnected. The cluster may start a new epoch, which other connectors may see first.
     Away(Option<u64>),
 }
 
-impl Default for Cluster {
+impl Default for ClusterConnection {
     fn default() -> Self {
         Self::Away(None)
     }
@@ -128,7 +128,7 @@ impl Default for Cluster {
 
 /// A channel to a local phone, or to the site that hosts its customer.
 #[derive(Debug)]
-struct Line {
+struct RemoteCallChannel {
     talk: Talk,
     /// The phone or trunk.
     endpoint: String,
@@ -138,20 +138,20 @@ struct Line {
     life: Option<u64>,
 }
 
-impl FarCalls {
+impl RemoteCalls {
     /// Records a channel. Returns `true` if its conversation is not subscribed to yet.
     pub fn see(&mut self, channel: &Channel) -> bool {
         let Some(talk) = Talk::of(channel) else { return false };
         let endpoint = channel.phone().unwrap_or_default().to_owned();
         let life = self.lines.get(&channel.id).map_or(self.life(), |line| line.life);
-        let line = Line { talk: talk.clone(), endpoint, is_up: channel.is_up(), life };
+        let line = RemoteCallChannel { talk: talk.clone(), endpoint, is_up: channel.is_up(), life };
         self.lines.insert(channel.id.clone(), line);
         self.watched.insert(talk)
     }
 
     /// Handles the end of a channel. Returns its conversation if this was the last local channel.
     pub fn over(&mut self, line: &str) -> Option<Talk> {
-        let Line { talk, .. } = self.lines.remove(line)?;
+        let RemoteCallChannel { talk, .. } = self.lines.remove(line)?;
         if self.lines.values().any(|other| other.talk == talk) {
             return None;
         }
@@ -177,7 +177,7 @@ impl FarCalls {
     }
 
     pub fn life(&self) -> Option<u64> {
-        let (Cluster::Connected(life) | Cluster::Away(life)) = self.cluster;
+        let (ClusterConnection::Connected(life) | ClusterConnection::Away(life)) = self.cluster;
         life
     }
 
@@ -187,16 +187,16 @@ impl FarCalls {
     }
 
     /// Records a connection to the cluster in epoch `life`.
-    pub fn has_cluster(&mut self, life: Option<u64>) {
-        self.cluster = Cluster::Connected(life);
+    pub fn on_cluster_connected(&mut self, life: Option<u64>) {
+        self.cluster = ClusterConnection::Connected(life);
     }
 
     pub fn lost_cluster(&mut self) {
-        self.cluster = Cluster::Away(self.life());
+        self.cluster = ClusterConnection::Away(self.life());
     }
 
-    fn is_in_doubt(&self, line: &Line) -> bool {
-        self.cluster != Cluster::Connected(line.life)
+    fn is_in_doubt(&self, line: &RemoteCallChannel) -> bool {
+        self.cluster != ClusterConnection::Connected(line.life)
     }
 
     /// Returns the conversations on `phone` that the cluster may not know of.
@@ -213,7 +213,7 @@ impl FarCalls {
     /// other site until that is done.
     pub fn talks_at(&self, phone: &str) -> impl Iterator<Item = (&str, &str)> {
         let own = self.lines.iter().filter(move |(_, line)| line.endpoint == phone);
-        own.flat_map(move |(own, Line { talk, .. })| {
+        own.flat_map(move |(own, RemoteCallChannel { talk, .. })| {
             let others = self.lines.iter().filter(move |(id, of)| *id != own && of.talk == *talk);
             others.map(move |(other, _)| (own.as_str(), other.as_str()))
         })
@@ -230,70 +230,76 @@ impl FarCalls {
 }
 
 impl Connector {
-    pub(super) fn far_line_is_gone(&mut self, line: &str) {
+    pub(super) fn on_remote_channel_gone(&mut self, line: &str) {
         let known = self.phones.far.lines.get(line);
         let was_in_doubt = known.is_some_and(|line| self.phones.far.is_in_doubt(line));
         if let Some(talk) = self.phones.far.over(line) {
             if was_in_doubt {
                 // The cluster may know only that the phone is in use, not of the conversation
                 // itself.
-                self.look_at_phones();
+                self.reconcile_phone_states();
             }
-            self.look_later(Ended { talk, at: Instant::now() });
+            self.schedule_remote_check(Ended { talk, at: Instant::now() });
         }
     }
 
     /// Handles the end of each of `lines` that no longer exists.
-    pub(super) fn compare_far(&mut self, lines: &[String], is_there: impl Fn(&str) -> bool) {
+    pub(super) fn reconcile_remote_channels(
+        &mut self,
+        lines: &[String],
+        is_there: impl Fn(&str) -> bool,
+    ) {
         for line in lines.iter().filter(|line| !is_there(line)) {
-            self.far_line_is_gone(line);
+            self.on_remote_channel_gone(line);
         }
     }
 
-    pub(super) fn look_later(&mut self, ended: Ended) {
-        self.timeline.note(Instant::now() + TOLD_WITHIN, Due::FarIsOver(ended));
+    pub(super) fn schedule_remote_check(&mut self, ended: Ended) {
+        self.timeline.note(Instant::now() + REMOTE_REPORT_TIMEOUT, Due::CheckRemoteCall(ended));
     }
 
     /// Ends a conversation on its agent's behalf, or hands its callback to another site, unless the
     /// hosting connector is alive.
-    pub(super) fn end_far(&self, ended: Ended) {
+    pub(super) fn end_remote_call(&self, ended: Ended) {
         let cluster = self.cluster.clone();
-        self.run_errand(async move {
+        self.spawn_request(async move {
             let Talk { contact, token } = ended.talk.clone();
             let far = match cluster.directory.contact(&contact, false).await {
-                Ok(live) => live.map_or(Far::Over, |live| Far::of(&live, token)),
-                Err(_) => return Some(Done::FarGoesOn(ended)),
+                Ok(live) => {
+                    live.map_or(RemoteCallState::Over, |live| RemoteCallState::of(&live, token))
+                }
+                Err(_) => return Some(Done::RemoteCallStillOpen(ended)),
             };
             match far {
-                Far::Over => return None,
-                Far::Stranded => return Some(Done::FarStranded),
-                Far::Carried => {}
+                RemoteCallState::Over => return None,
+                RemoteCallState::Stranded => return Some(Done::RemoteCallStranded),
+                RemoteCallState::Hosted => {}
                 // If it is the agent's session that is gone, the hosting connector may still be
                 // alive.
-                Far::Orphaned(agent) => {
+                RemoteCallState::Orphaned(agent) => {
                     if cluster.directory.is_at_work(&agent).await.unwrap_or(false) {
                         tracing::info!(contact, "an agent is free whose caller's Asterisk is gone");
                         cluster.end(contact, token).await;
                     }
                 }
-                Far::Unreported => {
+                RemoteCallState::Unreported => {
                     let is_known = cluster.hand_over(ended.talk.clone()).await;
-                    if is_known || ended.at.elapsed() >= MISSED_WITHIN {
+                    if is_known || ended.at.elapsed() >= LOSS_DETECTION_TIMEOUT {
                         return None;
                     }
                 }
             }
-            Some(Done::FarGoesOn(ended))
+            Some(Done::RemoteCallStillOpen(ended))
         });
     }
 
     /// Reports a ready agent as being on another call if the cluster does not know of the
     /// conversation.
-    pub(super) fn check_talk(&self, agent: String, phone: &stored::Phone, talk: Talk) {
+    pub(super) fn check_remote_call(&self, agent: String, phone: &stored::Phone, talk: Talk) {
         let (cluster, life, phone) = (self.cluster.clone(), self.phones.far.life(), phone.clone());
-        self.run_errand(async move {
+        self.spawn_request(async move {
             if cluster.directory.has_call(&phone.name, &phone.site, &talk.contact).await.ok()? {
-                return Some(Done::KnowsTalk { talk, life });
+                return Some(Done::RemoteCallKnown { talk, life });
             }
             cluster.is_on_other_call(agent, true).await;
             None
@@ -301,26 +307,27 @@ impl Connector {
     }
 
     /// Schedules another check for agents whose calls ended when Asterisk exited.
-    pub(super) fn free_agents_later(&mut self) {
-        self.timeline.note(Instant::now() + TOLD_WITHIN, Due::FreeAgents);
+    pub(super) fn schedule_agent_release(&mut self) {
+        self.timeline.note(Instant::now() + REMOTE_REPORT_TIMEOUT, Due::FreeAgents);
     }
 
     /// After Asterisk has exited, ends its conversations until the cluster has none left, and hands
     /// its callbacks to another site. Other calls under this connector's name belong to a machine
     /// that has replaced this one.
-    pub(super) fn free_agents(&self) {
+    pub(super) fn release_agents_after_exit(&self) {
         let own: HashSet<String> = self.calls.keys().cloned().collect();
         let called: Vec<Talk> = self.calls.values().filter_map(called_back).collect();
         let (cluster, site) = (self.cluster.clone(), self.shared.config.site.as_str().to_owned());
-        self.run_errand(async move {
+        self.spawn_request(async move {
             let mut is_known = true;
             for talk in called {
                 is_known &= cluster.hand_over(talk).await;
             }
-            let talks = cluster.directory.talks_of(&cluster.name, &site).await.map(|mut talks| {
-                talks.retain(|(contact, _)| own.contains(contact));
-                talks
-            });
+            let talks =
+                cluster.directory.conversations_of(&cluster.name, &site).await.map(|mut talks| {
+                    talks.retain(|(contact, _)| own.contains(contact));
+                    talks
+                });
             if is_known && talks.as_ref().is_ok_and(Vec::is_empty) {
                 return None;
             }
@@ -328,14 +335,14 @@ impl Connector {
                 tracing::info!(contact, "an agent is free whose caller is gone with Asterisk");
                 cluster.end(contact, token).await;
             }
-            Some(Done::FreesAgents)
+            Some(Done::StaleCallsRemain)
         });
     }
 }
 
 /// Returns the contact and offer if `call` is a callback in progress.
 fn called_back(call: &Call) -> Option<Talk> {
-    Some(Talk { contact: call.contact().to_owned(), token: call.calls_back_by()? })
+    Some(Talk { contact: call.contact().to_owned(), token: call.callback_token()? })
 }
 
 impl Access {
@@ -383,7 +390,7 @@ mod tests {
 
     #[test]
     fn conversation_ends_with_its_last_channel() {
-        let mut far = FarCalls::default();
+        let mut far = RemoteCalls::default();
         let of_lviv = [("QC_CONTACT", "pbx2-1.0"), ("QC_TOKEN", "7")];
         assert!(far.see(&line("trunk", &of_lviv)), "it is to be watched");
         assert!(!far.see(&line("anna", &of_lviv)) && !far.see(&line("caller", &of_lviv[..1])));
@@ -395,7 +402,7 @@ mod tests {
 
     #[test]
     fn inter_site_channel_is_found_by_phone() {
-        let mut far = FarCalls::default();
+        let mut far = RemoteCalls::default();
         let on = |id: &str, phone: &str| Channel {
             name: format!("PJSIP/{phone}-00000001"),
             ..line(id, &[("QC_CONTACT", "pbx2-1.0"), ("QC_TOKEN", "7")])
@@ -411,13 +418,13 @@ mod tests {
 
     #[test]
     fn conversations_from_earlier_epoch_are_in_doubt() {
-        let mut far = FarCalls::default();
-        far.has_cluster(Some(1));
+        let mut far = RemoteCalls::default();
+        far.on_cluster_connected(Some(1));
         let at = |phone: &str| Channel {
             name: format!("PJSIP/{phone}-00000001"),
             ..line(phone, &[("QC_CONTACT", "pbx2-1.0"), ("QC_TOKEN", "7")])
         };
-        let in_doubt = |far: &FarCalls| {
+        let in_doubt = |far: &RemoteCalls| {
             let phones = ["lena", "marko"].into_iter();
             phones.filter(|phone| far.in_doubt(phone).next().is_some()).collect::<Vec<_>>()
         };
@@ -425,15 +432,15 @@ mod tests {
         assert!(in_doubt(&far).is_empty());
         far.lost_cluster();
         assert_eq!(in_doubt(&far), ["lena"], "another city may be quicker to find the new cluster");
-        far.has_cluster(Some(1));
+        far.on_cluster_connected(Some(1));
         assert!(in_doubt(&far).is_empty(), "it was away for a moment");
-        far.has_cluster(Some(2));
+        far.on_cluster_connected(Some(2));
         far.see(&at("lena"));
         far.see(&at("marko"));
         assert_eq!(in_doubt(&far), ["lena"]);
         far.is_known(&Talk { contact: "pbx2-1.0".into(), token: 7 }, Some(2));
         assert!(in_doubt(&far).is_empty(), "the cluster says that it knows");
-        far.has_cluster(Some(3));
+        far.on_cluster_connected(Some(3));
         far.over("lena");
         assert_eq!(in_doubt(&far), ["marko"]);
     }
@@ -456,31 +463,39 @@ mod tests {
     fn unreported_callback_is_handed_to_another_site() {
         use stored::OfferEnd as E;
         for (stage, ended, far) in [
-            ("accepted", None, Far::Unreported),
-            ("scheduled", Some(E::BridgeTimeout), Far::Unreported),
-            ("stranded", Some(E::BridgeTimeout), Far::Unreported),
+            ("accepted", None, RemoteCallState::Unreported),
+            ("scheduled", Some(E::BridgeTimeout), RemoteCallState::Unreported),
+            ("stranded", Some(E::BridgeTimeout), RemoteCallState::Unreported),
             // The connector was running and reported no answer.
-            ("scheduled", Some(E::BridgeFailed), Far::Over),
+            ("scheduled", Some(E::BridgeFailed), RemoteCallState::Over),
             // The callback has been offered to the next agent.
-            ("offered", Some(E::BridgeTimeout), Far::Over),
-            ("connected", None, Far::Carried),
-            ("wrap-up", None, Far::Over),
+            ("offered", Some(E::BridgeTimeout), RemoteCallState::Over),
+            ("connected", None, RemoteCallState::Hosted),
+            ("wrap-up", None, RemoteCallState::Over),
         ] {
-            assert_eq!(Far::of(&callback(stage, ended), 7), far, "{stage}, {ended:?}");
+            assert_eq!(RemoteCallState::of(&callback(stage, ended), 7), far, "{stage}, {ended:?}");
         }
-        assert_eq!(Far::of(&callback("accepted", None), 6), Far::Over, "a later offer");
+        assert_eq!(
+            RemoteCallState::of(&callback("accepted", None), 6),
+            RemoteCallState::Over,
+            "a later offer"
+        );
         let caller = stored::Channel::Voice.into();
         let caller = ContactStatus { channel: caller, ..callback("accepted", None) };
-        assert_eq!(Far::of(&caller, 7), Far::Carried, "nobody calls them");
+        assert_eq!(RemoteCallState::of(&caller, 7), RemoteCallState::Hosted, "nobody calls them");
         let stranded = ContactStatus { stage: "stranded".into(), with: None, ..caller };
-        assert_eq!(Far::of(&stranded, 7), Far::Stranded);
+        assert_eq!(RemoteCallState::of(&stranded, 7), RemoteCallState::Stranded);
     }
 
     #[test]
     fn only_orphaned_conversation_releases_its_agent() {
         let orphaned = ContactStatus { orphaned: true, ..callback("held", None) };
-        assert_eq!(Far::of(&orphaned, 7), Far::Orphaned("lena".into()));
-        assert_eq!(Far::of(&orphaned, 6), Far::Over, "another agent has it");
+        assert_eq!(RemoteCallState::of(&orphaned, 7), RemoteCallState::Orphaned("lena".into()));
+        assert_eq!(
+            RemoteCallState::of(&orphaned, 6),
+            RemoteCallState::Over,
+            "another agent has it"
+        );
     }
 
     #[test]

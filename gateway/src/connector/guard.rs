@@ -19,10 +19,10 @@ use super::Connector;
 use super::errands::Done;
 use super::far::Talk;
 use crate::ari::cause::BUSY;
-use crate::ari::{Channel, Request, is_listeners};
+use crate::ari::{Channel, Request, is_monitor_channel};
 
 /// Timeout for each request to the cluster, during which the agent's phone keeps ringing.
-const SAID_WITHIN: Duration = Duration::from_secs(1);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl Connector {
     /// Checks whether a ringing phone is already in a call.
@@ -34,7 +34,7 @@ impl Connector {
             Some(talk) => self.guard_offer(&line.id, phone, &talk),
             // A monitoring request is waiting for the outcome, and does not affect the agent's
             // state.
-            None if is_listeners(line) && self.talks(phone) => {
+            None if is_monitor_channel(line) && self.talks(phone) => {
                 tracing::info!(phone, "nobody can listen here: the phone is in a call");
                 self.ask(Request::hang_up(&line.id, BUSY));
             }
@@ -44,40 +44,40 @@ impl Connector {
 
     /// Checks the other channels ringing the phone whose agent is in a call on `line`.
     pub(super) fn guard_ringing(&mut self, line: &str) {
-        let Some(phone) = self.phones.elsewhere.engaged_by(line) else { return };
+        let Some(phone) = self.phones.elsewhere.busy_phone_on(line) else { return };
         self.phones.far.ringing(phone).for_each(|(line, talk)| self.guard_offer(line, phone, talk));
         for (line, contact, token) in self.calls.values().flat_map(|call| call.ringing(phone)) {
             self.guard_offer(line, phone, &Talk { contact: contact.to_owned(), token });
         }
         if self.talks(phone) {
-            for ear in self.ears_ringing(phone) {
+            for ear in self.ringing_listener_channels(phone) {
                 self.ask(Request::hang_up(&ear, BUSY));
             }
         }
     }
 
     fn guard_offer(&self, line: &str, phone: &str, talk: &Talk) {
-        let is_busy = self.has_call_here(phone, &talk.contact);
+        let is_busy = self.has_local_call(phone, &talk.contact);
         let before = self.phones.far.in_doubt(phone).find(|before| before.contact != talk.contact);
         if !is_busy && before.is_none() {
             return;
         }
         let (directory, life) = (self.cluster.directory.clone(), self.phones.far.life());
         let site = self.shared.config.site.as_str().to_owned();
-        let told = self.tell_in_use(phone.to_owned(), true);
+        let told = self.report_phone_in_use(phone.to_owned(), true);
         let (line, phone, before) = (line.to_owned(), phone.to_owned(), before.cloned());
         let contact = talk.contact.clone();
-        self.run_errand(async move {
+        self.spawn_request(async move {
             if let Some(talk) = before.filter(|_| !is_busy) {
                 // The agent may have capacity for two contacts.
                 let knows = directory.has_call(&phone, &site, &talk.contact);
-                if let Ok(Ok(true)) = timeout(SAID_WITHIN, knows).await {
-                    return Some(Done::KnowsTalk { talk, life });
+                if let Ok(Ok(true)) = timeout(REQUEST_TIMEOUT, knows).await {
+                    return Some(Done::RemoteCallKnown { talk, life });
                 }
             }
             tracing::info!(phone, "a phone rings that is in another call");
-            let is_told = timeout(SAID_WITHIN, told).await.is_ok();
-            Some(Done::Guarded { line, phone, contact, is_told })
+            let is_told = timeout(REQUEST_TIMEOUT, told).await.is_ok();
+            Some(Done::PhoneBusy { line, phone, contact, is_told })
         });
     }
 

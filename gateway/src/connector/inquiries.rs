@@ -10,7 +10,7 @@ use crate::ari::Request;
 
 /// The pending queries.
 #[derive(Debug, Default)]
-pub(super) struct Inquiries {
+pub(super) struct PendingQueries {
     /// Response senders, by request number.
     open: HashMap<u64, oneshot::Sender<Said>>,
 }
@@ -29,7 +29,7 @@ impl Said {
     }
 }
 
-impl Inquiries {
+impl PendingQueries {
     /// Returns a future for the response to request `number`, which yields `None` if there will be
     /// no response.
     fn answer(&mut self, number: u64) -> impl Future<Output = Option<Said>> + Send + use<> {
@@ -56,22 +56,22 @@ impl Inquiries {
 
 impl Connector {
     /// Queries whether something exists in Asterisk. No response counts as `false`.
-    pub(super) fn ask_whether(
+    pub(super) fn query_exists(
         &mut self,
         about: &str,
         request: Request,
     ) -> impl Future<Output = bool> + Send + use<> {
-        let answer = self.ask_if(about, request);
+        let answer = self.query_bool(about, request);
         async move { answer.await.unwrap_or(false) }
     }
 
     /// Sends a yes-or-no query. Yields `None` if the connection is lost first.
-    pub(super) fn ask_if(
+    pub(super) fn query_bool(
         &mut self,
         about: &str,
         request: Request,
     ) -> impl Future<Output = Option<bool>> + Send + use<> {
-        let said = self.inquire(about, request);
+        let said = self.query_asterisk(about, request);
         async move { Some(said.await?.is_yes()) }
     }
 
@@ -81,11 +81,11 @@ impl Connector {
         about: &str,
         request: Request,
     ) -> impl Future<Output = Option<String>> + Send + use<> {
-        let said = self.inquire(about, request);
+        let said = self.query_asterisk(about, request);
         async move { said.await?.value.filter(|value| !value.is_empty()) }
     }
 
-    fn inquire(
+    fn query_asterisk(
         &mut self,
         about: &str,
         request: Request,
@@ -109,13 +109,13 @@ mod tests {
             (200, r#"{"technology":"PJSIP","resource":"anna","state":"online"}"#, true),
             (404, r#"{"message":"Endpoint not found"}"#, false),
         ] {
-            let mut inquiries = Inquiries::default();
+            let mut inquiries = PendingQueries::default();
             let answer = inquiries.answer(7);
             assert!(inquiries.is_answer(7, status, body));
             assert_eq!(answer.await.map(|said| said.is_yes()), Some(has_it), "{body}");
         }
         // A lost connection is not a negative response either.
-        let mut inquiries = Inquiries::default();
+        let mut inquiries = PendingQueries::default();
         let answer = inquiries.answer(7);
         inquiries.lost_touch();
         assert!(answer.await.is_none());

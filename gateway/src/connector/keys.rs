@@ -16,7 +16,7 @@ use crate::directory::{Directory, Seat};
 use crate::phone_agents::{Disposition, PATIENCE, Wish};
 
 /// How long the channel stays up for the confirmation tone.
-const TONE_FOR: Duration = Duration::from_millis(700);
+const TONE_DURATION: Duration = Duration::from_millis(700);
 /// The confirmation tone.
 const TONE: &str = "tone:440/400";
 
@@ -57,7 +57,7 @@ impl Key {
 
 impl Connector {
     /// Handles a feature code from an agent's phone: `Stasis(quorumcall,duty,VERB,PHONE[,KEY])`.
-    pub(super) fn key_of_duty(&mut self, args: &[String], channel: &Channel) {
+    pub(super) fn on_feature_code(&mut self, args: &[String], channel: &Channel) {
         if !self.unowned.keys.insert(channel.id.clone()) {
             return; // Already found by reconciliation.
         }
@@ -113,7 +113,7 @@ impl Connector {
             Some(Done::Key { agent, phone, line: Some(line), wish })
         };
         let refused = Done::Answered { line: channel.id.clone(), is_done: false };
-        self.run_errand(async move {
+        self.spawn_request(async move {
             let found = timeout(PATIENCE, found).await.ok().flatten();
             Some(found.unwrap_or(refused))
         });
@@ -125,12 +125,12 @@ impl Connector {
         let phone = stored::Phone { name: phone, site };
         let is_taken = self.phones.agents.wish(agent, phone, wish, line.clone());
         if let Some(line) = line.filter(|_| !is_taken) {
-            self.answer_key(line, false);
+            self.answer_feature_code(line, false);
         }
     }
 
     /// Confirms a feature code with a tone, or rejects it with busy.
-    pub(super) fn answer_key(&mut self, line: String, is_done: bool) {
+    pub(super) fn answer_feature_code(&mut self, line: String, is_done: bool) {
         if !self.unowned.keys.contains(&line) {
             return; // The phone has hung up.
         }
@@ -139,12 +139,12 @@ impl Connector {
         }
         self.ask(Request::answer(&line));
         self.ask(Request::play(&line, &format!("qc-key-{line}"), &[TONE.to_owned()]));
-        self.timeline.note(Instant::now() + TONE_FOR, Due::HangUp(line));
+        self.timeline.note(Instant::now() + TONE_DURATION, Due::HangUp(line));
     }
 
     /// Handles a customer's rating from 1 (worst) to 5 (best):
     /// `Stasis(quorumcall,csat,CONTACT,KEY)`.
-    pub(super) fn opinion(&mut self, args: &[String], channel: &Channel) {
+    pub(super) fn on_csat_rating(&mut self, args: &[String], channel: &Channel) {
         let key = args.get(2).and_then(|key| key.parse::<u32>().ok());
         if let (Some(contact), Some(key @ 1..=5)) = (args.get(1), key) {
             let (contact, score) = (contact.clone(), (key - 1) * 25);

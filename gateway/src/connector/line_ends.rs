@@ -17,7 +17,7 @@ use crate::ari::cause::NORMAL;
 use crate::ari::{Channel, is_customers};
 
 /// Maximum time from the end of a hold to the transfer report. Asterisk itself needs 0.5 s.
-const REPORTED_WITHIN: Duration = Duration::from_secs(2);
+const TRANSFER_REPORT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A channel recently taken off hold.
 #[derive(Debug)]
@@ -29,14 +29,14 @@ struct OffHold {
 
 /// Channels that Asterisk may be about to join with others.
 #[derive(Debug, Default)]
-pub(super) struct LineEnds {
+pub(super) struct ChannelEnds {
     lines: HashMap<String, OffHold>,
 }
 
-impl LineEnds {
+impl ChannelEnds {
     /// Records the end of a hold.
-    fn off_hold(&mut self, line: &str, now: Instant) {
-        self.lines.retain(|_, line| line.has_ended || now < line.since + REPORTED_WITHIN);
+    fn record_unhold(&mut self, line: &str, now: Instant) {
+        self.lines.retain(|_, line| line.has_ended || now < line.since + TRANSFER_REPORT_TIMEOUT);
         if !self.keeps(line) {
             self.lines.insert(line.to_owned(), OffHold { since: now, has_ended: false });
         }
@@ -45,7 +45,7 @@ impl LineEnds {
     /// Records the end of a channel. Returns the time until which to withhold the event, if any.
     fn keep(&mut self, line: &str, now: Instant) -> Option<Instant> {
         let line = self.lines.get_mut(line)?;
-        let until = line.since + REPORTED_WITHIN;
+        let until = line.since + TRANSFER_REPORT_TIMEOUT;
         line.has_ended |= now < until;
         line.has_ended.then_some(until)
     }
@@ -64,50 +64,50 @@ impl LineEnds {
 impl Connector {
     /// Treats every agent channel in `lines` as just taken off hold, since that event may have been
     /// missed while Asterisk was unreachable.
-    pub(super) fn may_be_off_hold<'a>(&mut self, lines: impl Iterator<Item = &'a Channel>) {
-        lines.filter(|line| is_customers(line)).for_each(|line| self.is_off_hold(line));
+    pub(super) fn assume_unheld<'a>(&mut self, lines: impl Iterator<Item = &'a Channel>) {
+        lines.filter(|line| is_customers(line)).for_each(|line| self.on_unhold(line));
     }
 
     /// Handles the end of a hold.
-    pub(super) fn is_off_hold(&mut self, line: &Channel) {
-        if self.may_be_joined(line) {
-            self.transfers.line_ends.off_hold(&line.id, Instant::now());
+    pub(super) fn on_unhold(&mut self, line: &Channel) {
+        if self.can_be_joined(line) {
+            self.transfers.line_ends.record_unhold(&line.id, Instant::now());
         }
     }
 
     /// Returns whether the channel's phone may have a second channel. Assumed for a phone at
     /// another site, where only the local connector knows.
-    fn may_be_joined(&self, line: &Channel) -> bool {
-        let call = self.call_of(&line.id);
+    fn can_be_joined(&self, line: &Channel) -> bool {
+        let call = self.call_for_channel(&line.id);
         let (Some(call), Some(phone)) = (call, line.phone()) else { return false };
-        call.has_far_phone(&line.id)
+        call.is_remote_phone(&line.id)
             || self.phones.elsewhere.has(phone)
-            || self.calls.values().any(|call| call.is_from(phone))
+            || self.calls.values().any(|call| call.is_from_endpoint(phone))
     }
 
     /// Handles the end of a channel.
-    pub(super) fn line_has_ended(&mut self, line: &str, cause: u32) {
-        let call = self.call_of(line);
+    pub(super) fn on_channel_ended(&mut self, line: &str, cause: u32) {
+        let call = self.call_for_channel(line);
         let looks_like_goodbye = cause == NORMAL && call.is_some_and(|call| call.ends_with(line));
         let kept = match looks_like_goodbye {
             true => self.transfers.line_ends.keep(line, Instant::now()),
             false => None,
         };
         match kept {
-            Some(until) => self.timeline.note(until, Due::TellEnd(line.to_owned())),
-            None => self.line_is_over(line, cause),
+            Some(until) => self.timeline.note(until, Due::DeliverChannelEnd(line.to_owned())),
+            None => self.dispatch_channel_end(line, cause),
         }
     }
 
     /// Delivers a withheld channel end to its call, once the transfer is known or has been ruled
     /// out.
-    pub(super) fn tell_end(&mut self, line: &str) {
+    pub(super) fn deliver_withheld_end(&mut self, line: &str) {
         if self.transfers.line_ends.release(line) {
-            self.line_is_over(line, NORMAL);
+            self.dispatch_channel_end(line, NORMAL);
         }
     }
 
-    fn line_is_over(&mut self, line: &str, cause: u32) {
+    fn dispatch_channel_end(&mut self, line: &str, cause: u32) {
         self.with_owner(line, |call, line| call.gone(line, cause));
         self.owners.remove(line);
     }
@@ -119,15 +119,15 @@ mod tests {
 
     #[test]
     fn channel_end_after_failed_join_waits_for_report() {
-        let (mut ends, begun) = (LineEnds::default(), Instant::now());
-        ends.off_hold("boryss", begun);
+        let (mut ends, begun) = (ChannelEnds::default(), Instant::now());
+        ends.record_unhold("boryss", begun);
         let failed = begun + Duration::from_millis(520);
-        assert_eq!(ends.keep("boryss", failed), Some(begun + REPORTED_WITHIN));
+        assert_eq!(ends.keep("boryss", failed), Some(begun + TRANSFER_REPORT_TIMEOUT));
         // Both events arrive twice.
-        ends.off_hold("boryss", failed);
-        assert_eq!(ends.keep("boryss", failed), Some(begun + REPORTED_WITHIN));
+        ends.record_unhold("boryss", failed);
+        assert_eq!(ends.keep("boryss", failed), Some(begun + TRANSFER_REPORT_TIMEOUT));
         // Other channels are unaffected.
-        ends.off_hold("lenas", begun + REPORTED_WITHIN);
+        ends.record_unhold("lenas", begun + TRANSFER_REPORT_TIMEOUT);
         assert!(ends.keeps("boryss") && !ends.keeps("lenas"));
         assert!(ends.release("boryss"), "the report has come");
         assert!(!ends.release("boryss") && !ends.release("lenas"));
@@ -135,11 +135,15 @@ mod tests {
 
     #[test]
     fn channel_end_is_immediate_if_no_join_is_possible() {
-        let (mut ends, begun) = (LineEnds::default(), Instant::now());
+        let (mut ends, begun) = (ChannelEnds::default(), Instant::now());
         assert_eq!(ends.keep("annas", begun), None);
-        ends.off_hold("annas", begun);
-        assert_eq!(ends.keep("annas", begun + REPORTED_WITHIN), None, "they have talked on");
-        ends.off_hold("annas", begun);
+        ends.record_unhold("annas", begun);
+        assert_eq!(
+            ends.keep("annas", begun + TRANSFER_REPORT_TIMEOUT),
+            None,
+            "they have talked on"
+        );
+        ends.record_unhold("annas", begun);
         assert!(!ends.release("annas"), "the line is still there");
         assert_eq!(ends.keep("annas", begun), None);
     }

@@ -34,20 +34,20 @@ impl Connector {
             return self.tell(Command::Enqueue(new));
         }
         let crm = self.new_callers.crm.clone();
-        self.run_errand(async move { Some(Done::Known(Box::new(crm.ask(new).await))) });
+        self.spawn_request(async move { Some(Done::Known(Box::new(crm.ask(new).await))) });
     }
 
-    pub(super) fn enter_known(&mut self, known: Known) {
+    pub(super) fn enqueue_after_lookup(&mut self, known: Known) {
         let Known { contact, plain } = known;
         let number = attributes(&contact.attributes).remove(CALLBACK);
-        self.with_call(&contact.contact, |call| call.learn_number(number));
+        self.with_call(&contact.contact, |call| call.set_callback_number(number));
         self.new_callers.plain.extend(plain.map(|plain| (contact.contact.clone(), plain)));
         self.tell(Command::Enqueue(contact));
     }
 
     /// Retries a rejected enqueue without the invalid part of the CRM's response, such as an
     /// unknown agent. Returns `false` if this is not the rejection of an enriched enqueue.
-    pub(super) fn enters_mended(
+    pub(super) fn retry_corrected_enqueue(
         &mut self,
         command: &Command,
         result: &Result<Committed, ClientError>,
@@ -55,17 +55,17 @@ impl Connector {
         let Command::Enqueue(new) = command else { return false };
         let Some(plain) = self.new_callers.plain.remove(&new.contact) else { return false };
         let Err(ClientError::Refused { message, .. }) = result else { return false };
-        self.new_callers.crm.complain(&new.queue, message);
+        self.new_callers.crm.warn_rate_limited(&new.queue, message);
         let refused = Known { contact: new.clone(), plain: Some(plain) };
-        self.enter_known(refused.without_fault(message));
+        self.enqueue_after_lookup(refused.fallback_after_rejection(message));
         true
     }
 
     /// Reads the queues' CRM rules, and schedules the next refresh.
-    pub(super) fn read_card_rules(&mut self) {
+    pub(super) fn refresh_crm_rules(&mut self) {
         self.timeline.note(Instant::now() + self.new_callers.crm.pause(), Due::CardRules);
         let (crm, client) = (self.new_callers.crm.clone(), self.cluster.client.clone());
-        self.run_errand(async move {
+        self.spawn_request(async move {
             crm.read_rules(&client).await;
             None
         });

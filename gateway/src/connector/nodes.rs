@@ -16,11 +16,11 @@ use super::errands::Done;
 use crate::call::Call;
 use crate::directory::Directory;
 use crate::error::GatewayError;
-use crate::island::{Sides, way_to};
+use crate::island::{SharedSide, connection_params};
 use crate::nodes::{Node, ask, connect, find};
 
 /// Number of sites that the connector keeps a stream to, so that losing one causes no interruption.
-const SITES: usize = 2;
+const STREAM_SITES: usize = 2;
 
 /// The connector's access to the cluster, or to its site's island. Shared with background requests.
 #[derive(Clone)]
@@ -62,7 +62,7 @@ impl Access {
     }
 
     fn go_over(&mut self, site: &str, side: Side) -> Result<(), ClientError> {
-        let (identity, nodes) = way_to(&side, &self.identity, &self.nodes);
+        let (identity, nodes) = connection_params(&side, &self.identity, &self.nodes);
         let (client, endpoints) = connect(&identity, site, nodes)?;
         self.directory = Directory::new(client.clone());
         (self.side, self.client, self.endpoints) = (side, client, endpoints);
@@ -92,8 +92,8 @@ impl Access {
     }
 
     /// Opens streams to the known nodes.
-    pub fn open_streams(&self, patience: Duration, sides: &Sides) -> Ingress {
-        Ingress::new(&self.name, self.endpoints.clone(), SITES, patience)
+    pub fn open_streams(&self, patience: Duration, sides: &SharedSide) -> Ingress {
+        Ingress::new(&self.name, self.endpoints.clone(), STREAM_SITES, patience)
             .with_placement(sides.placement.clone())
     }
 }
@@ -111,16 +111,16 @@ impl Connector {
         self.phones.far.lost_cluster();
         self.phones.agents.go_over(self.cluster.endpoints.clone());
         self.streams.successor = None;
-        let streams = self.new_streams();
+        let streams = self.open_ingress_streams();
         self.streams.replace(streams);
     }
 
-    pub(super) fn look_for_nodes(&self) {
+    pub(super) fn discover_nodes(&self) {
         if self.cluster.is_island() {
             return; // An island knows only its own node.
         }
         let client = self.cluster.client.clone();
-        self.run_errand(async move {
+        self.spawn_request(async move {
             // If the request fails, keep the known nodes.
             ask(&client).await.ok().map(|cluster| Done::Nodes(cluster.nodes))
         });
@@ -130,19 +130,19 @@ impl Connector {
         // Requests in flight continue with the old nodes.
         if Arc::make_mut(&mut self.cluster).learn(self.shared.config.site.as_str(), nodes) {
             self.phones.agents.learn(self.cluster.endpoints.clone());
-            self.streams.successor = Some(self.new_streams());
+            self.streams.successor = Some(self.open_ingress_streams());
         }
     }
 
     /// Opens streams to the known nodes, claiming all current calls.
-    pub(super) fn new_streams(&self) -> Ingress {
+    pub(super) fn open_ingress_streams(&self) -> Ingress {
         let mut streams =
             self.cluster.open_streams(self.shared.config.waiting.patience, &self.sides);
-        self.name_calls(&mut streams);
+        self.claim_calls(&mut streams);
         streams
     }
 
-    fn name_calls(&self, streams: &mut Ingress) {
+    fn claim_calls(&self, streams: &mut Ingress) {
         for (contact, call) in &self.calls {
             streams.hold(contact, call.talks_by());
         }
@@ -152,12 +152,12 @@ impl Connector {
     }
 
     /// Switches to the successor streams once one of them is attached.
-    pub(super) fn handle_successor(&mut self, news: IngressNews) {
+    pub(super) fn on_successor_event(&mut self, news: IngressNews) {
         let IngressNews::Attached { .. } = news else { return };
         let Some(mut streams) = self.streams.successor.take() else { return };
         // More calls may have arrived since the streams were opened.
-        self.name_calls(&mut streams);
+        self.claim_calls(&mut streams);
         self.streams.hand_over(streams);
-        self.handle_cluster(news);
+        self.on_cluster_event(news);
     }
 }

@@ -27,17 +27,17 @@ use super::{Connector, Due};
 use crate::ari::{Endpoint, Request, addresses, phones};
 
 /// The probe interval assumed if Asterisk reports none or does not probe.
-const ASKED_EVERY: Duration = Duration::from_secs(60);
+const DEFAULT_PROBE_INTERVAL: Duration = Duration::from_secs(60);
 /// The probe timeout assumed if Asterisk reports none. This is Asterisk's own default.
-const ANSWERS_WITHIN: Duration = Duration::from_secs(3);
+const DEFAULT_PROBE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Upper bound for the probe interval and timeout, in seconds.
 const DAY_S: f64 = 86_400.0;
 /// The Q.850 cause that Asterisk uses for a media timeout.
-const SILENT: u32 = 44;
+const MEDIA_TIMEOUT_CAUSE: u32 = 44;
 
 /// An offline phone or trunk.
 #[derive(Debug)]
-struct Silence {
+struct OfflineEndpoint {
     since: Instant,
     /// Whether Asterisk reported the change, as opposed to the endpoint being offline on
     /// connection.
@@ -51,7 +51,7 @@ struct Silence {
 /// The offline phones and trunks.
 #[derive(Debug, Default)]
 pub(super) struct Offline {
-    silent: HashMap<String, Silence>,
+    silent: HashMap<String, OfflineEndpoint>,
     /// The number of the request for all endpoint states.
     states: Option<u64>,
     /// Pending requests for probe settings, by number, with the endpoint and when it went offline.
@@ -65,8 +65,9 @@ impl Offline {
         if self.silent.contains_key(endpoint) {
             return false;
         }
-        let misses_within = ASKED_EVERY + ANSWERS_WITHIN;
-        let silence = Silence { since: now, is_reported, misses_within, on_hold: Vec::new() };
+        let misses_within = DEFAULT_PROBE_INTERVAL + DEFAULT_PROBE_TIMEOUT;
+        let silence =
+            OfflineEndpoint { since: now, is_reported, misses_within, on_hold: Vec::new() };
         self.silent.insert(endpoint.to_owned(), silence);
         true
     }
@@ -99,12 +100,12 @@ impl Offline {
     }
 
     /// Returns the endpoint's state if it has been offline continuously since `since`.
-    fn silence(&mut self, endpoint: &str, since: Instant) -> Option<&mut Silence> {
+    fn silence(&mut self, endpoint: &str, since: Instant) -> Option<&mut OfflineEndpoint> {
         self.silent.get_mut(endpoint).filter(|silence| silence.since == since)
     }
 }
 
-impl Silence {
+impl OfflineEndpoint {
     /// Records the channels now on hold, and returns those that were also on hold at the last
     /// check.
     fn look(&mut self, on_hold: Vec<String>) -> Vec<String> {
@@ -131,36 +132,36 @@ fn misses_within(addresses: &str) -> Option<Duration> {
         // A frequency of 0 disables probing.
         (seconds > 0.0).then(|| Duration::from_secs_f64(seconds))
     };
-    let every = time("qualify_frequency").unwrap_or(ASKED_EVERY);
-    Some(every + time("qualify_timeout").unwrap_or(ANSWERS_WITHIN))
+    let every = time("qualify_frequency").unwrap_or(DEFAULT_PROBE_INTERVAL);
+    Some(every + time("qualify_timeout").unwrap_or(DEFAULT_PROBE_TIMEOUT))
 }
 
 impl Connector {
     /// Requests the states of all phones and trunks.
-    pub(super) fn ask_for_states(&mut self) {
-        self.phones.offline.states = Some(self.asterisk.link.ask_after_all(phones()));
+    pub(super) fn request_endpoint_states(&mut self) {
+        self.phones.offline.states = Some(self.asterisk.link.request_after_pending(phones()));
     }
 
     /// Handles the list of endpoint states. Returns `false` for any other response.
-    pub(super) fn are_states(&mut self, number: u64, body: &str) -> bool {
+    pub(super) fn on_endpoint_states(&mut self, number: u64, body: &str) -> bool {
         if self.phones.offline.states != Some(number) {
             return false;
         }
         for endpoint in silent(body) {
-            self.falls_silent(&endpoint, false);
+            self.on_endpoint_offline(&endpoint, false);
         }
         true
     }
 
     /// Handles a state change of a phone or trunk.
-    pub(super) fn endpoint_changes(&mut self, endpoint: &Endpoint) {
+    pub(super) fn on_endpoint_changed(&mut self, endpoint: &Endpoint) {
         match endpoint.is_offline() {
-            true => self.falls_silent(&endpoint.resource, true),
+            true => self.on_endpoint_offline(&endpoint.resource, true),
             false => self.phones.offline.answers(&endpoint.resource),
         }
     }
 
-    fn falls_silent(&mut self, endpoint: &str, is_reported: bool) {
+    fn on_endpoint_offline(&mut self, endpoint: &str, is_reported: bool) {
         let now = Instant::now();
         if self.phones.offline.note(endpoint, is_reported, now) {
             let number = self.asterisk.link.ask(endpoint, addresses(endpoint));
@@ -169,22 +170,22 @@ impl Connector {
     }
 
     /// Handles an endpoint's probe settings. Returns `false` for any other response.
-    pub(super) fn is_frequency(&mut self, number: u64, body: &str) -> bool {
+    pub(super) fn on_probe_settings(&mut self, number: u64, body: &str) -> bool {
         let Some((endpoint, since)) = self.phones.offline.requests.remove(&number) else {
             return false;
         };
         if self.phones.offline.learn(&endpoint, since, body) {
-            self.stays_offline(endpoint, since);
+            self.check_offline_holds(endpoint, since);
         }
         true
     }
 
     /// Checks which customers are on hold at an endpoint that has been offline since `since`.
     /// Asterisk knows this even if the hold started while no connector was running.
-    pub(super) fn stays_offline(&mut self, endpoint: String, since: Instant) {
+    pub(super) fn check_offline_holds(&mut self, endpoint: String, since: Instant) {
         let Some(silence) = self.phones.offline.silence(&endpoint, since) else { return };
         let again = Instant::now() + silence.misses_within;
-        self.timeline.note(again, Due::StaysOffline(endpoint.clone(), since));
+        self.timeline.note(again, Due::CheckOfflineEndpoint(endpoint.clone(), since));
         // For each conversation: the endpoint's channel, the channel to hang up, and whether the
         // customer is known to be on hold.
         let own = self.calls.values().filter_map(|call| call.talks_at(&endpoint));
@@ -193,10 +194,10 @@ impl Connector {
         let far = far.map(|(line, customers)| (line.to_owned(), customers.to_owned(), false));
         let mut looks = Vec::new();
         for (line, customers, is_held) in own.chain(far).collect::<Vec<_>>() {
-            let holds = self.ask_whether(&line, Request::holds(&line));
+            let holds = self.query_exists(&line, Request::holds(&line));
             looks.push(async move { (is_held || holds.await).then_some(customers) });
         }
-        self.run_errand(async move {
+        self.spawn_request(async move {
             let lines = join_all(looks).await.into_iter().flatten().collect();
             Some(Done::OnHold { endpoint, since, lines })
         });
@@ -204,11 +205,11 @@ impl Connector {
 
     /// Ends the conversations of an offline endpoint that missed a probe while their customers were
     /// on hold.
-    pub(super) fn are_on_hold(&mut self, endpoint: &str, since: Instant, lines: Vec<String>) {
+    pub(super) fn end_offline_holds(&mut self, endpoint: &str, since: Instant, lines: Vec<String>) {
         let Some(silence) = self.phones.offline.silence(endpoint, since) else { return };
         for line in silence.look(lines) {
             tracing::info!(endpoint, line, "a customer is on hold, and the agent's phone is gone");
-            self.ask(Request::hang_up(&line, SILENT));
+            self.ask(Request::hang_up(&line, MEDIA_TIMEOUT_CAUSE));
         }
     }
 }
@@ -220,7 +221,7 @@ mod tests {
     #[test]
     fn phone_stays_offline_until_it_responds() {
         let (mut offline, lost) = (Offline::default(), Instant::now());
-        let later = lost + ANSWERS_WITHIN;
+        let later = lost + DEFAULT_PROBE_TIMEOUT;
         assert!(offline.note("kyiv", true, lost));
         assert!(!offline.note("kyiv", true, later), "it is told twice");
         assert!(offline.silence("kyiv", lost).is_some());
@@ -257,7 +258,7 @@ mod tests {
             )
         };
         assert_eq!(misses_within(&settings("30")), Some(Duration::from_millis(31_500)));
-        let asks_nothing = ASKED_EVERY + Duration::from_millis(1_500);
+        let asks_nothing = DEFAULT_PROBE_INTERVAL + Duration::from_millis(1_500);
         assert_eq!(misses_within(&settings("0")), Some(asks_nothing));
     }
 

@@ -16,20 +16,20 @@ use crate::numbers::is_customers;
 
 /// The dial plan usually hangs up right after a contact. A channel still up after this delay is
 /// reported.
-const STAYS_AFTER: Duration = Duration::from_millis(500);
+const REPORT_DELAY: Duration = Duration::from_millis(500);
 
 /// The channels of customers.
 #[derive(Debug, Default)]
 pub(super) struct OpenLines {
     /// By channel id.
-    lines: HashMap<String, Line>,
+    lines: HashMap<String, OpenChannel>,
     /// Channels that have ended since Asterisk's channel list was requested, and may still appear
     /// in it.
     ended: HashSet<String>,
 }
 
 #[derive(Debug)]
-struct Line {
+struct OpenChannel {
     number: String,
     /// The channel's current or last contact.
     contact: Option<String>,
@@ -39,7 +39,7 @@ struct Line {
 
 impl OpenLines {
     /// Returns the known channels. Called when Asterisk's channel list is requested.
-    pub fn before_question(&mut self) -> Vec<String> {
+    pub fn on_inventory_requested(&mut self) -> Vec<String> {
         self.ended.clear();
         self.lines.keys().cloned().collect()
     }
@@ -49,13 +49,15 @@ impl OpenLines {
             return;
         }
         let told = self.lines.remove(channel).and_then(|line| line.told);
-        self.lines
-            .insert(channel.to_owned(), Line { number, contact: contact.map(Into::into), told });
+        self.lines.insert(
+            channel.to_owned(),
+            OpenChannel { number, contact: contact.map(Into::into), told },
+        );
     }
 
     /// Returns the command that reports the customer as still on this channel.
     fn stays(&mut self, channel: &str) -> Option<OnTheLine> {
-        let Line { number, contact, told } = self.lines.get_mut(channel)?;
+        let OpenChannel { number, contact, told } = self.lines.get_mut(channel)?;
         let contact = contact.as_deref().unwrap_or(channel).to_owned();
         Some(told.get_or_insert(OnTheLine { contact, number: number.clone(), stays: true }).clone())
     }
@@ -71,7 +73,7 @@ impl OpenLines {
 impl Connector {
     /// Tracks a channel if a customer may be on it. Asterisk reports the end of PJSIP channels
     /// only.
-    pub(super) fn see_customer(&mut self, channel: &Channel) {
+    pub(super) fn track_customer_channel(&mut self, channel: &Channel) {
         let number = self.shared.config.numbers.complete(&channel.caller.number);
         // Channels to agents at other sites carry the customer's number, even before the customer
         // is dialled.
@@ -79,46 +81,46 @@ impl Connector {
         if channel.phone().is_some() && is_customers(&number) && !is_for_agent {
             self.open_lines.see(&channel.id, number, channel.variable("QC_CONTACT"));
         } else {
-            self.customer_is_gone(&channel.id);
+            self.on_customer_channel_gone(&channel.id);
         }
     }
 
     /// Handles a channel that continues in the dial plan or ends. It may have ended already, since
     /// each event arrives twice.
-    pub(super) fn leaves_connector(&mut self, channel: &Channel) {
+    pub(super) fn on_stasis_end(&mut self, channel: &Channel) {
         if self.open_lines.lines.contains_key(&channel.id) {
-            self.see_customer(channel);
-            self.may_stay(&channel.id);
+            self.track_customer_channel(channel);
+            self.schedule_channel_check(&channel.id);
         }
     }
 
     /// Schedules a check of a channel that its call may have handed off.
-    pub(super) fn may_stay(&mut self, channel: &str) {
+    pub(super) fn schedule_channel_check(&mut self, channel: &str) {
         if self.open_lines.lines.contains_key(channel) {
-            self.timeline.note(Instant::now() + STAYS_AFTER, Due::Stays(channel.to_owned()));
+            self.timeline.note(Instant::now() + REPORT_DELAY, Due::Stays(channel.to_owned()));
         }
     }
 
     /// Reports that a customer who had a contact is still on this channel, unless the contact
     /// already shows that.
-    pub(super) fn renew_line(&mut self, channel: &str) {
+    pub(super) fn renew_open_channel(&mut self, channel: &str) {
         let line = self.open_lines.lines.get(channel);
         if line.is_some_and(|line| line.contact.is_some() || line.told.is_some()) {
-            self.tell_stays(channel);
+            self.report_open_channel(channel);
         }
     }
 
     /// Returns whether `number` is on a local channel without a contact, and if so notifies the
     /// cluster.
-    pub(super) fn is_on_open_line(&mut self, number: &str) -> bool {
+    pub(super) fn report_if_connected(&mut self, number: &str) -> bool {
         let lines = self.open_lines.lines.iter().filter(|(_, line)| line.number == number);
         let lines: Vec<String> = lines.map(|(channel, _)| channel.clone()).collect();
-        lines.iter().any(|channel| self.tell_stays(channel))
+        lines.iter().any(|channel| self.report_open_channel(channel))
     }
 
     /// Reports the channel to the cluster if it has no contact, and returns whether it did.
-    fn tell_stays(&mut self, channel: &str) -> bool {
-        if self.call_of(channel).is_some_and(|call| call.stands_for(channel)) {
+    fn report_open_channel(&mut self, channel: &str) -> bool {
+        if self.call_for_channel(channel).is_some_and(|call| call.is_customer_channel(channel)) {
             return false;
         }
         let Some(stays) = self.open_lines.stays(channel) else { return false };
@@ -128,7 +130,7 @@ impl Connector {
     }
 
     /// Handles the end of a channel.
-    pub(super) fn customer_is_gone(&mut self, channel: &str) {
+    pub(super) fn on_customer_channel_gone(&mut self, channel: &str) {
         if let Some(end) = self.open_lines.end(channel) {
             self.tell(Command::OnTheLine(end));
         }

@@ -3,15 +3,15 @@
 use std::collections::{HashMap, HashSet};
 
 use super::pairs::Pairs;
-use super::players::Players;
+use super::players::PlaybackChannels;
 
 /// Maps each channel and playback to the contact of its call.
 #[derive(Debug, Default)]
-pub(super) struct Owners {
+pub(super) struct ChannelOwners {
     contacts: HashMap<String, String>,
 }
 
-impl Owners {
+impl ChannelOwners {
     pub fn insert(&mut self, id: String, contact: &str) {
         self.contacts.insert(id, contact.to_owned());
     }
@@ -33,15 +33,15 @@ impl Owners {
 
 /// Channels in the application that belong to no call.
 #[derive(Default)]
-pub(super) struct Unowned {
+pub(super) struct UnownedChannels {
     /// Channels on which an agent has dialled a feature code or a number, until the request is
     /// answered.
     pub keys: HashSet<String>,
-    pub players: Players,
+    pub players: PlaybackChannels,
     pub pairs: Pairs,
 }
 
-impl Unowned {
+impl UnownedChannels {
     pub fn has(&self, line: &str) -> bool {
         self.keys.contains(line) || self.players.has(line) || self.pairs.has(line)
     }
@@ -60,7 +60,7 @@ mod tests {
 
     #[test]
     fn prune_keeps_only_live_channels_and_calls() {
-        let mut owners = Owners::default();
+        let mut owners = ChannelOwners::default();
         for (id, contact) in [("caller", "over"), ("survey", "over"), ("agent", "talks")] {
             owners.insert(id.into(), contact);
         }

@@ -9,7 +9,7 @@ use crate::ari::cause::NORMAL;
 use crate::ari::{Bridge, Request};
 
 /// The id prefix of the pairs' bridges.
-const NAMED: &str = "qc-pair-";
+const PAIR_BRIDGE_PREFIX: &str = "qc-pair-";
 
 /// Pairs of channels that end together.
 #[derive(Debug, Default)]
@@ -52,19 +52,19 @@ impl Pairs {
 
 impl Connector {
     /// Handles the end of a channel by hanging up its peer.
-    pub(super) fn leaves_pair(&mut self, line: &str) {
+    pub(super) fn on_pair_channel_ended(&mut self, line: &str) {
         if let Some((other, bridge)) = self.unowned.pairs.part(line) {
             self.ask(Request::hang_up(&other, NORMAL));
-            self.ask(Request::end_bridge(&bridge));
+            self.ask(Request::destroy_bridge(&bridge));
         }
     }
 
     /// Adopts the existing pairs, and ends those that lost a channel unobserved. `known` holds the
     /// bridges at the time of the request; pairs created since then are kept.
-    pub(super) fn find_pairs(&mut self, known: &[String], there: &[Bridge]) {
+    pub(super) fn reconcile_pairs(&mut self, known: &[String], there: &[Bridge]) {
         self.unowned.pairs.forget(known);
         for Bridge { id, channels, .. } in
-            there.iter().filter(|bridge| bridge.id.starts_with(NAMED))
+            there.iter().filter(|bridge| bridge.id.starts_with(PAIR_BRIDGE_PREFIX))
         {
             match &channels[..] {
                 [one, other] => self.unowned.pairs.add(id, [one.clone(), other.clone()]),

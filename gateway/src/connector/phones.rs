@@ -16,37 +16,37 @@ use tokio::sync::mpsc;
 use tokio::time::Instant;
 
 use super::errands::Done;
-use super::far::FarCalls;
+use super::far::RemoteCalls;
 use super::nodes::Access;
 use super::offline::Offline;
 use super::{Connector, Due};
-use crate::ari::{Channel, Request, is_listeners};
+use crate::ari::{Channel, Request, is_monitor_channel};
 use crate::call::{Asker, Call};
 use crate::elsewhere::Elsewhere;
-use crate::island::Sides;
-use crate::phone_agents::{PhoneAgentNews, PhoneAgents};
+use crate::island::SharedSide;
+use crate::phone_agents::{PhoneAgentEvent, PhoneAgents};
 
 /// Shorter calls, such as feature codes and wrong numbers, do not make an agent unavailable.
-const LASTS_FOR: Duration = Duration::from_secs(1);
+const BUSY_CALL_MIN: Duration = Duration::from_secs(1);
 
 /// The state of this site's phones, apart from the connector's own calls.
 pub(super) struct Phones {
     pub elsewhere: Elsewhere,
-    pub far: FarCalls,
+    pub far: RemoteCalls,
     /// Offers whose phone is not, or no longer, rung because it is in another call.
     pub in_use: HashSet<u64>,
     pub offline: Offline,
     pub agents: PhoneAgents,
-    pub agent_news: mpsc::UnboundedReceiver<PhoneAgentNews>,
+    pub agent_news: mpsc::UnboundedReceiver<PhoneAgentEvent>,
 }
 
 impl Phones {
     /// Creates the state. Phone-only agents connect to `endpoints`.
-    pub fn new(endpoints: Vec<Endpoint>, sides: &Sides) -> Self {
+    pub fn new(endpoints: Vec<Endpoint>, sides: &SharedSide) -> Self {
         let (tells, agent_news) = mpsc::unbounded_channel();
         Self {
             elsewhere: Elsewhere::default(),
-            far: FarCalls::default(),
+            far: RemoteCalls::default(),
             in_use: HashSet::new(),
             offline: Offline::default(),
             agents: PhoneAgents::new(endpoints, tells).with_placement(sides.placement.clone()),
@@ -63,7 +63,7 @@ impl Phones {
 
 impl Connector {
     /// Tracks a phone's channel, which may belong to this connector or to another site's.
-    pub(super) fn see_phone(&mut self, channel: &Channel) {
+    pub(super) fn track_phone_channel(&mut self, channel: &Channel) {
         let Some(phone) = channel.phone() else { return };
         let is_ours = self.is_ours(channel);
         let is_known = is_ours || channel.variable("QC_CONTACT").is_some();
@@ -73,15 +73,16 @@ impl Connector {
                 let source = format!("channel:{}", channel.id);
                 self.ask(Request::subscribe(&self.shared.config.asterisk.application, &source));
             }
-            return self.phone_is_free(&channel.id);
+            return self.untrack_phone_channel(&channel.id);
         }
         if self.phones.elsewhere.see(&channel.id, phone) {
-            self.timeline.note(Instant::now() + LASTS_FOR, Due::Lasts(channel.id.clone()));
+            self.timeline
+                .note(Instant::now() + BUSY_CALL_MIN, Due::CheckOtherCall(channel.id.clone()));
         }
-        if is_listeners(channel) {
-            self.phones.elsewhere.note_listener(&channel.id);
+        if is_monitor_channel(channel) {
+            self.phones.elsewhere.mark_listener(&channel.id);
         }
-        self.phones.elsewhere.note_ringing(&channel.id, channel.rings());
+        self.phones.elsewhere.set_ringing(&channel.id, channel.rings());
         self.guard_ringing(&channel.id);
     }
 
@@ -103,13 +104,13 @@ impl Connector {
     /// Returns whether a channel hosted by this connector counts as another call for its phone's
     /// agent.
     pub(super) fn is_other_call(&self, line: &str) -> bool {
-        let call = self.call_of(line);
+        let call = self.call_for_channel(line);
         call.map_or_else(|| self.unowned.players.has(line), |call| call.is_other_call(line))
     }
 
     /// Handles a conversation that the cluster has given up on. The cluster must learn that the
     /// phone is in use before it makes the agent another offer.
-    pub(super) fn talks_on(&mut self, contact: &str) {
+    pub(super) fn on_untracked_conversation(&mut self, contact: &str) {
         for [line, phone, agent] in self.calls.get(contact).map(Call::given_up).unwrap_or_default()
         {
             self.phones.elsewhere.see(&line, &phone);
@@ -117,15 +118,15 @@ impl Connector {
             // The channel may lead to another site or to an external phone.
             if !agent.is_empty() {
                 self.phones.elsewhere.is_with(&line, &agent);
-                self.agent_on_other_call(agent, true);
+                self.report_other_call(agent, true);
             }
         }
     }
 
     /// Handles a channel that has ended, or turns out to be the connector's own.
-    pub(super) fn phone_is_free(&mut self, channel: &str) {
+    pub(super) fn untrack_phone_channel(&mut self, channel: &str) {
         if let Some(agent) = self.phones.elsewhere.talks_by(channel) {
-            self.has_talked_outside(agent.to_owned());
+            self.release_external_agent(agent.to_owned());
         }
         if let Some(phone) = self.phones.elsewhere.over(channel) {
             self.phone_in_use(phone, false);
@@ -134,9 +135,9 @@ impl Connector {
 
     /// Releases an agent whose conversation on an external phone has ended, since nothing else
     /// observes that phone.
-    fn has_talked_outside(&self, agent: String) {
+    fn release_external_agent(&self, agent: String) {
         let cluster = self.cluster.clone();
-        self.run_errand(async move {
+        self.spawn_request(async move {
             if cluster.directory.is_outside(&agent).await.unwrap_or(false) {
                 cluster.is_on_other_call(agent, false).await;
             }
@@ -146,15 +147,15 @@ impl Connector {
 
     /// Reports in the background whether an agent's phone is in another call.
     pub(super) fn phone_in_use(&self, phone: String, in_use: bool) {
-        let told = self.tell_in_use(phone, in_use);
-        self.run_errand(async move {
+        let told = self.report_phone_in_use(phone, in_use);
+        self.spawn_request(async move {
             told.await;
             None
         });
     }
 
     /// Like `phone_in_use`, but returns a future that completes once the report has been submitted.
-    pub(super) fn tell_in_use(
+    pub(super) fn report_phone_in_use(
         &self,
         phone: String,
         in_use: bool,
@@ -173,16 +174,16 @@ impl Connector {
     pub(super) fn check_ready(&self, agents: Vec<(String, stored::Phone)>) {
         for (agent, phone) in agents {
             if self.phones.elsewhere.is_busy(&phone.name) {
-                self.agent_on_other_call(agent, true);
+                self.report_other_call(agent, true);
             } else if let Some(talk) = self.phones.far.in_doubt(&phone.name).next().cloned() {
-                self.check_talk(agent, &phone, talk);
+                self.check_remote_call(agent, &phone, talk);
             }
         }
     }
 
-    fn agent_on_other_call(&self, agent: String, in_use: bool) {
+    fn report_other_call(&self, agent: String, in_use: bool) {
         let cluster = self.cluster.clone();
-        self.run_errand(async move {
+        self.spawn_request(async move {
             cluster.is_on_other_call(agent, in_use).await;
             None
         });
@@ -201,7 +202,7 @@ impl Connector {
             }
             Happened::Accepted(Accepted { token, agent }) => {
                 let call = self.calls.get(contact);
-                match call.and_then(|call| call.unnamed_phone(*token, agent)) {
+                match call.and_then(|call| call.default_phone(*token, agent)) {
                     Some(phone) => (token, agent, phone),
                     None => return false,
                 }
@@ -211,20 +212,20 @@ impl Connector {
                 return false;
             }
             Happened::Overheard(Overheard { phone: Some(phone), .. }) => {
-                let is_in_use = self.cannot_listen(phone);
+                let is_in_use = self.is_local_phone_busy(phone);
                 if is_in_use {
                     let city = self.shared.config.site.as_str();
                     let mut asker = Asker::new(contact, phone.clone(), city);
-                    self.tell_asker(asker.hears(stored::ListenerPhone::Busy));
+                    self.submit_phone_report(asker.hears(stored::ListenerPhone::Busy));
                 }
                 return is_in_use;
             }
             _ => return false,
         };
-        if self.calls.get(contact).is_some_and(|call| call.has_spare(agent)) {
+        if self.calls.get(contact).is_some_and(|call| call.has_spare_leg(agent)) {
             return false;
         }
-        let talks_afar = |call: &Call| call.contact() != contact && call.may_talk_afar(agent);
+        let talks_afar = |call: &Call| call.contact() != contact && call.is_untracked_remote(agent);
         let in_use = match phone.site == self.shared.config.site.as_str() {
             true => self.has_other_call(&phone.name, contact),
             false => self.calls.values().any(talks_afar),
@@ -236,7 +237,7 @@ impl Connector {
         self.phones.in_use.insert(*token);
         let (cluster, agent) = (self.cluster.clone(), agent.clone());
         let (contact, token) = (contact.to_owned(), *token);
-        self.run_errand(async move {
+        self.spawn_request(async move {
             cluster.is_on_other_call(agent, true).await;
             Some(Done::InUse { contact, token })
         });
@@ -246,14 +247,14 @@ impl Connector {
     /// Returns whether a local phone is in a call, other than that of `contact`, which the cluster
     /// may not know of.
     pub(super) fn has_other_call(&self, phone: &str, contact: &str) -> bool {
-        self.has_call_here(phone, contact)
+        self.has_local_call(phone, contact)
             || self.phones.far.in_doubt(phone).any(|talk| talk.contact != contact)
     }
 
     /// Like `has_other_call`, ignoring calls hosted by other sites.
-    pub(super) fn has_call_here(&self, phone: &str, contact: &str) -> bool {
+    pub(super) fn has_local_call(&self, phone: &str, contact: &str) -> bool {
         let is_in = |call: &Call| {
-            call.calls_from(phone) || call.contact() != contact && call.may_talk_at(phone)
+            call.calls_from(phone) || call.contact() != contact && call.is_untracked_at_phone(phone)
         };
         self.phones.elsewhere.is_busy(phone) || self.calls.values().any(is_in)
     }
@@ -264,12 +265,12 @@ impl Connector {
         // For the connector's own channels, the calls determine who is talking.
         self.calls.values().any(|call| call.is_at(phone))
             || self.phones.far.has(phone)
-            || !self.phones.elsewhere.calls_at(phone).all(|line| self.is_ours_or_listens(line))
+            || !self.phones.elsewhere.calls_at(phone).all(|line| self.is_local_or_monitoring(line))
     }
 
     /// Returns whether a phone's other call is hosted by this connector, or monitors a call at
     /// another site.
-    fn is_ours_or_listens(&self, line: &str) -> bool {
+    fn is_local_or_monitoring(&self, line: &str) -> bool {
         self.owners.get(line).is_some()
             || self.unowned.players.has(line)
             || self.phones.elsewhere.listens(line)
@@ -277,14 +278,14 @@ impl Connector {
 
     /// Returns the channels ringing a local phone for monitoring or playback, the only purposes for
     /// which the connector rings a phone in another call.
-    pub(super) fn ears_ringing(&self, phone: &str) -> Vec<String> {
+    pub(super) fn ringing_listener_channels(&self, phone: &str) -> Vec<String> {
         let lines = self.phones.elsewhere.ringing(phone);
-        lines.filter(|line| self.is_ours_or_listens(line)).map(str::to_owned).collect()
+        lines.filter(|line| self.is_local_or_monitoring(line)).map(str::to_owned).collect()
     }
 
     /// Returns whether `phone` is a local phone that is in a call, and so unavailable for
     /// monitoring or playback.
-    pub(super) fn cannot_listen(&self, phone: &stored::Phone) -> bool {
+    pub(super) fn is_local_phone_busy(&self, phone: &stored::Phone) -> bool {
         let in_use = phone.site == self.shared.config.site.as_str() && self.talks(&phone.name);
         if in_use {
             tracing::info!(phone = phone.name, "nobody can listen here: the phone is in a call");
@@ -294,15 +295,15 @@ impl Connector {
 
     /// Checks for agents whose phone state in the cluster may be stale. Runs after either
     /// connection is lost, and once a minute.
-    pub(super) fn look_at_phones(&self) {
+    pub(super) fn reconcile_phone_states(&self) {
         let site = self.shared.config.site.as_str().to_owned();
         let (cluster, city) = (self.cluster.clone(), site.clone());
-        self.run_errand(async move {
+        self.spawn_request(async move {
             let phones = cluster.directory.on_other_calls(&city).await;
             phones.ok().map(Done::OnOtherCalls)
         });
         let cluster = self.cluster.clone();
-        self.run_errand(
+        self.spawn_request(
             async move { cluster.directory.ready_at(&site).await.ok().map(Done::Ready) },
         );
     }
@@ -326,7 +327,7 @@ impl Connector {
 
     /// Makes agents ready again whose other call has ended. The connector may have restarted in the
     /// meantime, or the cluster may have missed the end.
-    pub(super) fn free_phones(&self, agents: Vec<(String, stored::Phone)>) {
+    pub(super) fn release_idle_phones(&self, agents: Vec<(String, stored::Phone)>) {
         // An agent on an external phone may be talking over another site's trunk, whose connector
         // reports the end. Check these agents only at start-up, since the previous local connector
         // may not have reported it.
@@ -338,7 +339,7 @@ impl Connector {
                 && !self.phones.elsewhere.has(&phone.name)
                 && !self.phones.far.has(&phone.name)
             {
-                self.agent_on_other_call(agent, false);
+                self.report_other_call(agent, false);
             }
         }
     }

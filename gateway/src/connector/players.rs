@@ -14,26 +14,26 @@ use crate::call::Asker;
 
 /// The channels used for playback.
 #[derive(Default)]
-pub(super) struct Players {
-    wanted: HashMap<String, Wanted>,
+pub(super) struct PlaybackChannels {
+    wanted: HashMap<String, PlaybackRequest>,
     /// The channel being created, by request number.
     asked: HashMap<u64, String>,
     made: u32,
 }
 
-struct Wanted {
+struct PlaybackRequest {
     /// The recording to play. Empty once playback has started.
     recording: String,
     asker: Asker,
 }
 
-impl Players {
+impl PlaybackChannels {
     /// Registers a playback and returns the id of its channel.
     fn add(&mut self, begun: u32, recording: String, asker: Asker) -> String {
         self.made += 1;
         // The start time keeps the id distinct from those of previous connectors.
         let line = format!("qc-player-{begun}-{}", self.made);
-        self.wanted.insert(line.clone(), Wanted { recording, asker });
+        self.wanted.insert(line.clone(), PlaybackRequest { recording, asker });
         line
     }
 
@@ -56,15 +56,15 @@ impl Connector {
         let config = &self.shared.config;
         let site = config.site.as_str();
         let mut asker = Asker::new(contact, phone.clone(), site);
-        if self.cannot_listen(&phone) {
-            return self.tell_asker(asker.hears(ListenerPhone::Busy));
+        if self.is_local_phone_busy(&phone) {
+            return self.submit_phone_report(asker.hears(ListenerPhone::Busy));
         }
         let place = played.recording.strip_prefix(site).and_then(|rest| rest.strip_prefix(':'));
         let endpoint = config.phones.endpoint(site, &phone.name, &phone.site);
         let (Some(place), Some(endpoint)) = (place, endpoint) else {
             let (phone, recording) = (phone.name, played.recording);
             tracing::warn!(phone, recording, "nothing here, or no line to this phone");
-            return self.tell_asker(asker.hears(ListenerPhone::Unreachable));
+            return self.submit_phone_report(asker.hears(ListenerPhone::Unreachable));
         };
         let variables = asker.variables("Recording <0>".to_owned());
         let line = self.unowned.players.add(self.shared.begun, place.to_owned(), asker);
@@ -76,38 +76,40 @@ impl Connector {
 
     /// Handles the response to creating a playback channel, and reports a failure to the listener.
     /// Returns `false` for any other response.
-    pub(super) fn is_player(&mut self, number: u64, status: u16) -> bool {
+    pub(super) fn on_player_response(&mut self, number: u64, status: u16) -> bool {
         let Some(line) = self.unowned.players.asked.remove(&number) else { return false };
         if !(200..300).contains(&status)
             && let Some(mut wanted) = self.unowned.players.wanted.remove(&line)
         {
-            self.tell_asker(wanted.asker.hears(ListenerPhone::Unreachable));
+            self.submit_phone_report(wanted.asker.hears(ListenerPhone::Unreachable));
         }
         true
     }
 
     /// Handles a listener's phone starting to ring.
-    pub(super) fn player_rings(&mut self, line: &str) {
+    pub(super) fn on_player_ringing(&mut self, line: &str) {
         let player = self.unowned.players.wanted.get_mut(line);
         let told = player.and_then(|wanted| wanted.asker.rings());
-        self.tell_asker(told);
+        self.submit_phone_report(told);
     }
 
     /// Handles the end of a listener's channel.
-    pub(super) fn player_is_over(&mut self, line: &str, cause: u32) {
+    pub(super) fn on_player_ended(&mut self, line: &str, cause: u32) {
         let player = self.unowned.players.wanted.remove(line);
-        self.tell_asker(player.and_then(|mut wanted| wanted.asker.has_no_line(cause)));
+        self.submit_phone_report(
+            player.and_then(|mut wanted| wanted.asker.on_channel_ended(cause)),
+        );
     }
 
     /// Submits the report on a listener's phone, if any.
-    pub(super) fn tell_asker(&mut self, told: Option<Command>) {
+    pub(super) fn submit_phone_report(&mut self, told: Option<Command>) {
         if let Some(told) = told {
             self.tell(told);
         }
     }
 
     /// Rings the phone once its channel exists.
-    pub(super) fn player_started(&mut self, channel: &Channel) {
+    pub(super) fn on_player_started(&mut self, channel: &Channel) {
         let ring_for = self.shared.config.phones.ring_for;
         self.ask(match self.unowned.players.has(&channel.id) {
             true => Request::dial(&channel.id, ring_for),
@@ -117,14 +119,14 @@ impl Connector {
     }
 
     /// Looks up the recording's parts once the phone is answered.
-    pub(super) fn player_is_up(&mut self, line: &str) {
+    pub(super) fn on_player_answered(&mut self, line: &str) {
         let Some(wanted) = self.unowned.players.wanted.get_mut(line) else { return };
         let place = std::mem::take(&mut wanted.recording);
         if place.is_empty() {
             return; // Duplicate event.
         }
         let (recordings, line) = (self.shared.config.recordings.clone(), line.to_owned());
-        self.run_errand(async move {
+        self.spawn_request(async move {
             let found = tokio::task::spawn_blocking(move || recordings.parts(&place)).await;
             Some(Done::Parts { line, parts: found.unwrap_or_default() })
         });
@@ -154,8 +156,8 @@ mod tests {
 
     #[test]
     fn lost_asterisk_drops_playbacks_and_ids_stay_unique() {
-        let mut players = Players::default();
-        let add = |players: &mut Players| {
+        let mut players = PlaybackChannels::default();
+        let add = |players: &mut PlaybackChannels| {
             let asker = Asker::new("pbx1-1.0", Default::default(), "kyiv");
             players.add(1_000, "2026-12-21/pbx1-1.0".to_owned(), asker)
         };

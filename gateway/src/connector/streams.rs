@@ -13,7 +13,7 @@ pub(super) struct Streams {
     pub current: Ingress,
     /// Streams to other nodes, which replace the current ones once they are open.
     pub successor: Option<Ingress>,
-    delivered: Delivered,
+    delivered: DeliveredIndexes,
     /// In-flight commands by tag, each with the time of its event.
     told: BTreeMap<u64, (Command, Instant)>,
     retry: Retry<Command>,
@@ -97,7 +97,7 @@ impl Streams {
 
 /// The log indexes up to which events have been delivered.
 #[derive(Debug, Default)]
-struct Delivered {
+struct DeliveredIndexes {
     /// The epoch that the indexes belong to.
     epoch: Option<u64>,
     /// The last index delivered by the current streams.
@@ -106,7 +106,7 @@ struct Delivered {
     before: u64,
 }
 
-impl Delivered {
+impl DeliveredIndexes {
     /// Resets the indexes if the epoch has changed, since the log may be shorter after a recovery
     /// or restore.
     fn is_in(&mut self, epoch: Option<u64>) {
@@ -122,7 +122,7 @@ mod tests {
 
     #[test]
     fn indexes_reset_when_epoch_changes() {
-        let mut delivered = Delivered { epoch: Some(1), now: 9, before: 5 };
+        let mut delivered = DeliveredIndexes { epoch: Some(1), now: 9, before: 5 };
         for same in [Some(1), None] {
             delivered.is_in(same);
             assert_eq!((delivered.now, delivered.before), (9, 5));

@@ -20,14 +20,14 @@
 use serde::Deserialize;
 use tokio::time::Instant;
 
-use super::transfers::HANGS_UP_WITHIN;
+use super::transfers::HANG_UP_TIMEOUT;
 use super::{Connector, Due};
 use crate::ari::{
     Channel, Request, Transfer, has_transfer_fix, is_customers, is_unsupported, system,
 };
 
 /// The global dial plan variable that selects the transfer handling.
-const HANDLING: &str = "QC_TRANSFERS";
+const TRANSFER_HANDLING_VARIABLE: &str = "QC_TRANSFERS";
 
 /// Whether the connected Asterisk has the transfer bug.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -47,24 +47,24 @@ pub(super) enum TransferFault {
 
 #[derive(Deserialize)]
 struct Info {
-    system: System,
+    system: AsteriskSystemInfo,
 }
 
 #[derive(Deserialize)]
-struct System {
+struct AsteriskSystemInfo {
     version: String,
 }
 
 impl Connector {
     /// Requests the version of a newly connected Asterisk, which is assumed to have the bug until
     /// it responds.
-    pub(super) fn ask_for_version(&mut self) {
+    pub(super) fn request_version(&mut self) {
         self.asterisk.transfer_fault =
             TransferFault::Asked(self.asterisk.link.ask("version", system()));
     }
 
     /// Handles the version response. Returns `false` for any other response.
-    pub(super) fn is_version(&mut self, number: u64, body: &str) -> bool {
+    pub(super) fn on_version_response(&mut self, number: u64, body: &str) -> bool {
         if self.asterisk.transfer_fault != TransferFault::Asked(number) {
             return false;
         }
@@ -79,7 +79,10 @@ impl Connector {
         let is_fixed = self.shared.config.has_transfer_fix || has_transfer_fix(&version);
         self.asterisk.transfer_fault =
             if is_fixed { TransferFault::Absent } else { TransferFault::Found };
-        self.ask(Request::set_global(HANDLING, if is_fixed { "ari-only" } else { "core" }));
+        self.ask(Request::set_global(
+            TRANSFER_HANDLING_VARIABLE,
+            if is_fixed { "ari-only" } else { "core" },
+        ));
         if !is_fixed {
             tracing::warn!(
                 version,
@@ -96,56 +99,56 @@ impl Connector {
     pub(super) fn protect(&self, request: Request) -> Request {
         match self.asterisk.transfer_fault {
             TransferFault::Absent => request,
-            _ => request.keeps_transfers(&self.own_context()),
+            _ => request.with_native_transfers(&self.app_context()),
         }
     }
 
     /// Like `protect`, for an existing phone channel: one rung by another site, or created by a
     /// previous connector.
-    pub(super) fn protect_line(&mut self, line: &Channel) {
+    pub(super) fn protect_channel(&mut self, line: &Channel) {
         let may_fail = self.asterisk.transfer_fault != TransferFault::Absent;
         if may_fail && is_customers(line) && line.phone().is_some() {
-            for request in Request::keep_transfers(&line.id, &self.own_context()) {
+            for request in Request::set_native_transfers(&line.id, &self.app_context()) {
                 self.ask(request);
             }
         }
     }
 
     /// Protects all existing channels, once per connection to Asterisk.
-    pub(super) fn protect_lines<'a>(&mut self, lines: impl Iterator<Item = &'a Channel>) {
+    pub(super) fn protect_channels<'a>(&mut self, lines: impl Iterator<Item = &'a Channel>) {
         if self.asterisk.transfer_fault == TransferFault::Found {
             self.asterisk.transfer_fault = TransferFault::Avoided;
-            lines.for_each(|line| self.protect_line(line));
+            lines.for_each(|line| self.protect_channel(line));
         }
     }
 
     /// Returns the context that Asterisk created for this application.
-    fn own_context(&self) -> String {
+    fn app_context(&self) -> String {
         format!("stasis-{}", self.shared.config.asterisk.application)
     }
 
     /// Returns whether Asterisk sent this channel here because of a phone's transfer.
     pub(super) fn is_sent(&self, line: &Channel) -> bool {
-        line.dialplan.context == self.own_context()
+        line.dialplan.context == self.app_context()
     }
 
     /// Handles a blind transfer that Asterisk has performed. `by` is the phone's channel.
-    pub(super) fn phone_has_sent(&mut self, by: Channel, to: String) {
+    pub(super) fn on_blind_transfer(&mut self, by: Channel, to: String) {
         if is_customers(&by) {
             // The phone has been notified of success.
-            self.timeline.note(Instant::now() + HANGS_UP_WITHIN, Due::HangUp(by.id.clone()));
-            self.has_joined(Transfer { by, to, asked: None, second: None }, true);
+            self.timeline.note(Instant::now() + HANG_UP_TIMEOUT, Due::HangUp(by.id.clone()));
+            self.on_native_transfer(Transfer { by, to, asked: None, second: None }, true);
         }
     }
 
     /// Handles a channel that Asterisk sent here for a transfer. Either it leads to another site
     /// whose customer a local phone is transferring, or it stands in for a phone whose customer is
     /// local and ends with its other half.
-    pub(super) fn line_is_sent(&mut self, line: &Channel) {
+    pub(super) fn on_channel_transferred(&mut self, line: &Channel) {
         if is_customers(line) {
             let (by, to) = (line.clone(), line.dialplan.exten.clone());
-            self.has_joined(Transfer { by, to, asked: None, second: None }, true);
-            self.phone_has_left(line);
+            self.on_native_transfer(Transfer { by, to, asked: None, second: None }, true);
+            self.on_local_phone_gone(line);
         }
     }
 }

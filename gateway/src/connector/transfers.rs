@@ -29,24 +29,24 @@ use tokio::time::{Instant, sleep, timeout};
 use super::early_hang_ups::EarlyHangUps;
 use super::errands::{Done, send};
 use super::far::Talk;
-use super::line_ends::LineEnds;
+use super::line_ends::ChannelEnds;
 use super::{Connector, Due};
 use crate::ari::cause::NORMAL;
 use crate::ari::{Channel, Request, Transfer, is_customers, phone};
 use crate::numbers::{is_dialable, is_number};
 
 /// Asterisk reports each transfer twice within this time.
-const REPEATED_WITHIN: Duration = Duration::from_millis(500);
+const DUPLICATE_EVENT_WINDOW: Duration = Duration::from_millis(500);
 /// Time allowed for a phone to hang up and for Asterisk to end a call.
-const ENDS_WITHIN: Duration = Duration::from_secs(2);
+const CALL_END_TIMEOUT: Duration = Duration::from_secs(2);
 /// Time allowed for a phone to hang up after being notified.
-pub(super) const HANGS_UP_WITHIN: Duration = Duration::from_millis(500);
+pub(super) const HANG_UP_TIMEOUT: Duration = Duration::from_millis(500);
 /// Time allowed for phone-only agents to be restored after the connector starts, and the polling
 /// interval. Shorter than the transfer timeout.
-const BACK_WITHIN: Duration = Duration::from_secs(3);
-const LOOK_AGAIN: Duration = Duration::from_millis(100);
+const AGENT_RESTORE_TIMEOUT: Duration = Duration::from_secs(3);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// Time allowed for Asterisk to join a phone's two channels.
-const JOINED_WITHIN: Duration = Duration::from_millis(500);
+const JOIN_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// The outcome of a phone's transfer.
 pub(super) struct PassedOn {
@@ -67,27 +67,27 @@ pub(super) struct PassedOn {
 
 /// A transfer requested by a phone.
 #[derive(Debug)]
-struct Begun {
+struct PendingTransfer {
     to: String,
-    stage: Stage,
+    stage: TransferStage,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Stage {
+enum TransferStage {
     /// Not rejected, or rejected only a moment ago.
     Asked,
     /// Rejected; the phone may request the same transfer again.
     Refused,
     /// The channel has ended. Asterisk then reports again any transfer whose phone was not
     /// notified.
-    LineIsOver,
+    ChannelEnded,
 }
 
 /// The transfers in progress.
 #[derive(Debug, Default)]
 pub(super) struct Transfers {
     /// Transfers by the phone's channel, for deduplicating repeated reports.
-    begun: HashMap<String, Begun>,
+    begun: HashMap<String, PendingTransfer>,
     /// The phone's consultation channel, by the channel being transferred.
     seconds: HashMap<String, String>,
     /// The phone channel to notify once a consultation channel has ended, by consultation channel.
@@ -99,22 +99,25 @@ pub(super) struct Transfers {
     /// The channels of callers on whose behalf a phone called a queue, by that phone's channel.
     connected: HashMap<String, String>,
     pub early_hang_ups: EarlyHangUps,
-    pub line_ends: LineEnds,
+    pub line_ends: ChannelEnds,
 }
 
 impl Transfers {
     /// Registers a transfer. Returns `false` for a duplicate: Asterisk reports each one for the
     /// application and for the phone, milliseconds apart.
     fn begin(&mut self, by: &str, to: &str, second: Option<&String>) -> bool {
-        let is_known = |begun: &Begun| match begun.stage {
-            Stage::Asked => begun.to == to,
-            Stage::Refused => false,
-            Stage::LineIsOver => true,
+        let is_known = |begun: &PendingTransfer| match begun.stage {
+            TransferStage::Asked => begun.to == to,
+            TransferStage::Refused => false,
+            TransferStage::ChannelEnded => true,
         };
         if self.begun.get(by).is_some_and(is_known) {
             return false;
         }
-        self.begun.insert(by.to_owned(), Begun { to: to.to_owned(), stage: Stage::Asked });
+        self.begun.insert(
+            by.to_owned(),
+            PendingTransfer { to: to.to_owned(), stage: TransferStage::Asked },
+        );
         match second {
             Some(second) => drop(self.seconds.insert(by.to_owned(), second.clone())),
             // An earlier attended transfer was rejected.
@@ -125,7 +128,7 @@ impl Transfers {
 
     /// Returns the phone's consultation channel, if any, and defers notifying the phone until it
     /// ends.
-    fn wait_for_second(&mut self, by: &str) -> Option<String> {
+    fn defer_until_consultation_ends(&mut self, by: &str) -> Option<String> {
         let second = self.seconds.remove(by)?;
         self.untold.insert(second.clone(), by.to_owned());
         Some(second)
@@ -146,16 +149,16 @@ impl Transfers {
 
     /// Allows the phone to retry the transfer, or discards the entry if its channel has ended.
     pub fn forget(&mut self, by: &str) {
-        self.begun.retain(|line, begun| line != by || begun.stage != Stage::LineIsOver);
+        self.begun.retain(|line, begun| line != by || begun.stage != TransferStage::ChannelEnded);
         if let Some(begun) = self.begun.get_mut(by) {
-            begun.stage = Stage::Refused;
+            begun.stage = TransferStage::Refused;
         }
     }
 
     /// Records that a phone's channel is about to end.
     pub fn hangs_up(&mut self, line: &str) {
         if let Some(begun) = self.begun.get_mut(line) {
-            begun.stage = Stage::LineIsOver;
+            begun.stage = TransferStage::ChannelEnded;
         }
     }
 
@@ -183,7 +186,7 @@ impl Connector {
     pub(super) fn pass_on(&mut self, transfer: Transfer) {
         let Transfer { by, to, second, .. } = &transfer;
         if is_customers(by) && self.transfers.begin(&by.id, to, second.as_ref()) {
-            self.decide(transfer);
+            self.decide_transfer(transfer);
         }
     }
 
@@ -193,35 +196,35 @@ impl Connector {
     /// If the phone called a queue on another person's behalf, that person becomes the caller. An
     /// agent's customer is transferred instead.
     pub(super) fn is_replaced(&mut self, line: &str, by: &Channel) {
-        let call = self.call_of(line);
+        let call = self.call_for_channel(line);
         if call.is_some_and(|call| call.has_line(line)) && !is_customers(by) {
             self.transfers.connected.insert(line.to_owned(), by.id.clone());
-            return self.with_owner(line, |call, _| call.caller_is_at(&by.id));
+            return self.with_owner(line, |call, _| call.replace_caller_channel(&by.id));
         }
-        self.with_owner(line, |call, line| call.phone_passes_on(line));
-        self.tell_end(line);
-        self.timeline.note(Instant::now() + JOINED_WITHIN, Due::HangUp(by.id.clone()));
+        self.with_owner(line, |call, line| call.on_phone_transfer(line));
+        self.deliver_withheld_end(line);
+        self.timeline.note(Instant::now() + JOIN_TIMEOUT, Due::HangUp(by.id.clone()));
     }
 
     /// Handles a transfer that Asterisk performed, or failed to perform, itself. After a failure
     /// any of the channels may have ended, and only the cluster can still connect customer and
     /// colleague.
-    pub(super) fn has_joined(&mut self, mut transfer: Transfer, is_done: bool) {
+    pub(super) fn on_native_transfer(&mut self, mut transfer: Transfer, is_done: bool) {
         tracing::debug!(line = transfer.by.id, to = transfer.to, is_done, "Asterisk joins lines");
         if let Some(second) = transfer.second.take() {
             // An agent called a queue for a customer. End that call, since the transfer goes to the
             // same queue.
             if let Some(line) = self.transfers.connected.remove(&second) {
-                self.timeline.note(Instant::now() + JOINED_WITHIN, Due::HangUp(line));
+                self.timeline.note(Instant::now() + JOIN_TIMEOUT, Due::HangUp(line));
             }
             if !is_done {
                 self.ask(Request::hang_up(&second, NORMAL));
             }
         }
-        self.decide(transfer);
+        self.decide_transfer(transfer);
     }
 
-    fn decide(&mut self, transfer: Transfer) {
+    fn decide_transfer(&mut self, transfer: Transfer) {
         let Transfer { by, to, asked, second } = transfer;
         let Some(talk) = Talk::of(&by) else { return };
         let Talk { contact, token } = talk.clone();
@@ -229,24 +232,24 @@ impl Connector {
         let about = self.questions.get(&contact).unwrap_or(&contact).clone();
         let call = Some(about).filter(|about| self.calls.contains_key(about));
         match &call {
-            Some(call) => self.with_call(call, |call| call.phone_passes_on(&by.id)),
+            Some(call) => self.with_call(call, |call| call.on_phone_transfer(&by.id)),
             None => self.transfers.early_hang_ups.asks(talk.clone(), Instant::now()),
         }
-        self.tell_end(&by.id);
+        self.deliver_withheld_end(&by.id);
         // The caller's site dials the number. If that is another site, its own dial plan validates
         // it.
         let is_asked = !self.shared.config.queues.contains_key(&to) && is_number(&to);
         let line = call.as_ref().filter(|_| is_asked).and_then(|call| self.calls.get(call)?.line());
         let has_number = line.map(|line| {
             let asks = Request::extension(&line, &by.dialplan.context, &to);
-            self.ask_whether(&line, asks)
+            self.query_exists(&line, asks)
         });
         // The other site's connector ends the channel to the phone as soon as the cluster accepts.
         let far_second = second.as_ref().filter(|_| call.is_none());
-        let is_over = far_second.map(|second| self.end_second(second));
+        let is_over = far_second.map(|second| self.hang_up_consultation(second));
         let (client, by) = (self.cluster.client.clone(), by.id);
         let colleague = self.colleague(&to, asked);
-        self.run_errand(async move {
+        self.spawn_request(async move {
             let passed_on = |to: Option<String>, is_done: bool| {
                 Some(Done::Transfer(PassedOn { by, call, talk, to, second, is_done }))
             };
@@ -284,13 +287,13 @@ impl Connector {
     }
 
     /// Hangs up a phone's consultation channel and waits for it to end.
-    fn end_second(&mut self, second: &str) -> impl Future<Output = ()> + Send + use<> {
+    fn hang_up_consultation(&mut self, second: &str) -> impl Future<Output = ()> + Send + use<> {
         let (tells, told) = oneshot::channel();
         self.transfers.ends.insert(second.to_owned(), tells);
         self.ask(Request::hang_up(second, NORMAL));
         async move {
             // The transfer proceeds even if the end is never reported.
-            let _ = timeout(ENDS_WITHIN, told).await;
+            let _ = timeout(CALL_END_TIMEOUT, told).await;
         }
     }
 
@@ -303,7 +306,7 @@ impl Connector {
     ) -> impl Future<Output = Result<Option<Target>, ClientError>> + Send + use<> {
         let queue = self.shared.config.queues.get(dialled).cloned();
         let here = self.agent_of(asked.as_deref().unwrap_or(dialled));
-        let is_here = queue.is_none().then(|| self.ask_whether(dialled, phone(dialled)));
+        let is_here = queue.is_none().then(|| self.query_exists(dialled, phone(dialled)));
         let (directory, shared) = (self.cluster.directory.clone(), self.shared.clone());
         let dialled = dialled.to_owned();
         let is_new = !self.reconciliation.is_known() || self.reconciliation.is_first();
@@ -320,7 +323,7 @@ impl Connector {
                         directory.agent_of(&dialled, shared.config.phones.city(&trunk)).await?
                     }
                     None => {
-                        directory.agent_elsewhere(&dialled, shared.config.site.as_str()).await?
+                        directory.remote_agent_at(&dialled, shared.config.site.as_str()).await?
                     }
                 };
                 if there.is_some() && is_island {
@@ -334,10 +337,10 @@ impl Connector {
                 // restored. Agents who have gone home never return.
                 let back = async {
                     while !directory.is_at_work(agent).await.unwrap_or(false) {
-                        sleep(LOOK_AGAIN).await;
+                        sleep(POLL_INTERVAL).await;
                     }
                 };
-                let _ = timeout(BACK_WITHIN, back).await;
+                let _ = timeout(AGENT_RESTORE_TIMEOUT, back).await;
             }
             Ok(agent.map(Target::Agent))
         }
@@ -349,36 +352,41 @@ impl Connector {
         // Only the hosting site can transfer a call externally.
         if !is_done || to.is_some() && call.is_none() {
             // The agent still has the customer, and may try again.
-            self.timeline.note(Instant::now() + REPEATED_WITHIN, Due::MayPassOn(by));
+            self.timeline
+                .note(Instant::now() + DUPLICATE_EVENT_WINDOW, Due::AllowTransferRetry(by));
             return match call {
-                Some(call) => self.with_call(&call, |call| call.tell_phone(false)),
-                None => self.far_transfer_is_refused(&talk),
+                Some(call) => self.with_call(&call, |call| call.notify_transfer_outcome(false)),
+                None => self.on_remote_transfer_rejected(&talk),
             };
         }
         if let Some(second) = second {
             self.ask(Request::hang_up(&second, NORMAL));
         }
         if let (Some(call), Some(number)) = (call, to) {
-            self.with_call(&call, |call| call.leaves_unnoticed(&number));
+            self.with_call(&call, |call| call.transfer_external_untracked(&number));
         }
     }
 
     /// Notifies the phone that its transfer succeeded, so that it hangs up.
-    pub(super) fn tell_passed_on(&mut self, by: String) {
-        match self.transfers.wait_for_second(&by) {
+    pub(super) fn notify_transfer_success(&mut self, by: String) {
+        match self.transfers.defer_until_consultation_ends(&by) {
             Some(second) => {
                 self.ask(Request::hang_up(&second, NORMAL));
-                self.timeline.note(Instant::now() + ENDS_WITHIN, Due::SecondIsOver(second));
+                self.timeline
+                    .note(Instant::now() + CALL_END_TIMEOUT, Due::SecondCallTimeout(second));
             }
-            None => self.say_passed_on(by),
+            None => self.send_transfer_success(by),
         }
     }
 
     /// Handles the end of a channel that may be involved in a transfer.
-    pub(super) fn transferred_line_is_gone(&mut self, line: &str) {
+    pub(super) fn on_transfer_channel_ended(&mut self, line: &str) {
         self.second_is_over(line);
         if self.transfers.is_gone(line) {
-            self.timeline.note(Instant::now() + REPEATED_WITHIN, Due::MayPassOn(line.to_owned()));
+            self.timeline.note(
+                Instant::now() + DUPLICATE_EVENT_WINDOW,
+                Due::AllowTransferRetry(line.to_owned()),
+            );
         }
     }
 
@@ -389,14 +397,14 @@ impl Connector {
             let _ = tells.send(());
         }
         if let Some(by) = self.transfers.second_is_over(second) {
-            self.say_passed_on(by);
+            self.send_transfer_success(by);
         }
     }
 
-    fn say_passed_on(&mut self, by: String) {
+    fn send_transfer_success(&mut self, by: String) {
         self.ask(Request::transferred(&by, true));
         self.transfers.told.insert(by.clone());
-        self.timeline.note(Instant::now() + HANGS_UP_WITHIN, Due::HangUp(by));
+        self.timeline.note(Instant::now() + HANG_UP_TIMEOUT, Due::HangUp(by));
     }
 }
 
@@ -409,7 +417,7 @@ mod tests {
         let (mut transfers, second) = (Transfers::default(), "asks".to_owned());
         assert!(transfers.begin("annas", "202", Some(&second)));
         assert!(!transfers.begin("annas", "202", Some(&second)), "it is told twice");
-        assert_eq!(transfers.wait_for_second("annas"), Some(second));
+        assert_eq!(transfers.defer_until_consultation_ends("annas"), Some(second));
         assert_eq!(transfers.second_is_over("asks").as_deref(), Some("annas"));
         assert_eq!(transfers.second_is_over("asks"), None);
     }
@@ -453,10 +461,10 @@ mod tests {
         let (mut transfers, second) = (Transfers::default(), "asks".to_owned());
         transfers.begin("annas", "202", Some(&second));
         assert_eq!(transfers.second_is_over("asks"), None, "the cluster has not decided");
-        assert_eq!(transfers.wait_for_second("annas"), None);
+        assert_eq!(transfers.defer_until_consultation_ends("annas"), None);
         // The phone has hung up both calls.
         transfers.begin("borys", "201", Some(&second));
-        transfers.wait_for_second("borys");
+        transfers.defer_until_consultation_ends("borys");
         transfers.is_gone("borys");
         assert_eq!(transfers.second_is_over("asks"), None);
     }

@@ -16,7 +16,7 @@ use crate::numbers::NumberPlan;
 /// The level of a skill that is listed without one.
 const ANY_LEVEL: u64 = 1;
 /// Attributes that come from the trunk, which a CRM may not override.
-const OF_THE_LINE: [&str; 2] = ["from", "to"];
+const TRUNK_ATTRIBUTES: [&str; 2] = ["from", "to"];
 
 /// Applies a response to a contact. Also returns a description of each invalid part.
 pub(super) fn add(
@@ -111,7 +111,7 @@ fn add_attributes(
                 continue;
             }
         };
-        if OF_THE_LINE.contains(&name.as_str()) {
+        if TRUNK_ATTRIBUTES.contains(&name.as_str()) {
             faults.push(format!("the attribute {name} is what the line says"));
             continue;
         }

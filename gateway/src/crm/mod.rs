@@ -35,18 +35,18 @@ use crate::numbers::NumberPlan;
 use crate::outbound::{Outbound, Post, Secret};
 
 /// Maximum concurrent lookups. Further contacts proceed without one.
-const QUESTIONS_MAX: usize = 256;
+const LOOKUPS_MAX: usize = 256;
 /// Maximum response size: 4,096 bytes of attributes, each possibly escaped as `\u0000`, plus some
 /// margin.
 const ANSWER_BYTES_MAX: usize = 32 << 10;
 /// How long a contact waits for its queue's rules just after the gateway has started.
-const RULES_WITHIN: Duration = Duration::from_millis(300);
+const RULES_TIMEOUT: Duration = Duration::from_millis(300);
 /// Minimum interval between warnings, since an unreachable CRM fails for every contact.
-const COMPLAIN_EVERY: Duration = Duration::from_secs(10);
+const WARNING_INTERVAL: Duration = Duration::from_secs(10);
 /// Interval at which the rules are refreshed.
-const READ_EVERY: Duration = Duration::from_secs(30);
+const REFRESH_INTERVAL: Duration = Duration::from_secs(30);
 /// Retry interval until the rules are first loaded.
-const READ_AGAIN: Duration = Duration::from_secs(2);
+const RETRY_INTERVAL: Duration = Duration::from_secs(2);
 
 /// The rules of each queue that has any, by queue id.
 type Rules = BTreeMap<String, CardRules>;
@@ -80,7 +80,7 @@ pub(crate) struct Known {
 impl Known {
     /// Returns the contact to retry after a rejection, without the CRM's agent or skill that the
     /// cluster does not know. For any other rejection, all of the CRM's additions are dropped.
-    pub fn without_fault(self, refusal: &str) -> Self {
+    pub fn fallback_after_rejection(self, refusal: &str) -> Self {
         let Self { mut contact, plain } = self;
         let Some(plain) = plain else { return Self { contact, plain: None } };
         let is_refused =
@@ -112,7 +112,7 @@ impl Crm {
             dialled: Mutex::default(),
             level: AtomicU32::new(0),
             rules: watch::Sender::new(None),
-            questions: Semaphore::new(QUESTIONS_MAX),
+            questions: Semaphore::new(LOOKUPS_MAX),
             complained: Mutex::default(),
         }
     }
@@ -122,7 +122,7 @@ impl Crm {
         match client.ask(api::GetRulesRequest {}).await {
             Ok(rules) => {
                 self.level.store(rules.version, Ordering::Relaxed);
-                self.learn_numbers(rules.numbers);
+                self.update_number_plans(rules.numbers);
                 self.learn(rules.cards);
             }
             // Keep the cached rules.
@@ -151,7 +151,7 @@ impl Crm {
         self.rules.send_replace(Some(Arc::new(rules.collect())));
     }
 
-    fn learn_numbers(&self, told: Vec<api::get_rules_response::Numbers>) {
+    fn update_number_plans(&self, told: Vec<api::get_rules_response::Numbers>) {
         let plans = told.into_iter().filter_map(|of| {
             // A later release may have plans that this one cannot parse.
             Some((of.site.unwrap_or_default(), number_plan_from_stored(of.plan?).ok()?))
@@ -178,7 +178,7 @@ impl Crm {
 
     /// Returns the delay until the rules are read again.
     pub fn pause(&self) -> Duration {
-        if self.rules.borrow().is_some() { READ_EVERY } else { READ_AGAIN }
+        if self.rules.borrow().is_some() { REFRESH_INTERVAL } else { RETRY_INTERVAL }
     }
 
     /// Returns whether contacts in `queue` may need a lookup.
@@ -195,7 +195,7 @@ impl Crm {
     }
 
     /// Returns the queues whose screen pops open automatically in a separate window.
-    pub async fn in_windows(&self) -> BTreeSet<String> {
+    pub async fn windowed_pop_queues(&self) -> BTreeSet<String> {
         let rules = self.known_rules().await.unwrap_or_default();
         let opens =
             |of: &CardRules| of.page.as_ref().is_some_and(|page| !page.framed && !page.by_hand);
@@ -209,7 +209,7 @@ impl Crm {
         let is_known = rules.borrow_and_update().is_some();
         if !is_known {
             // On timeout, continue without the rules.
-            let _ = timeout(RULES_WITHIN, rules.changed()).await;
+            let _ = timeout(RULES_TIMEOUT, rules.changed()).await;
         }
         self.rules.borrow().clone()
     }
@@ -233,12 +233,12 @@ impl Crm {
             Ok(Some(answer)) => {
                 let (contact, faults) = answer::add(&answer, plain.clone(), &self.numbers);
                 if !faults.is_empty() {
-                    self.complain(&plain.queue, &faults.join("; "));
+                    self.warn_rate_limited(&plain.queue, &faults.join("; "));
                 }
                 Known { contact, plain: Some(plain) }
             }
             Err(why) => {
-                self.complain(&plain.queue, &why);
+                self.warn_rate_limited(&plain.queue, &why);
                 Known { contact: plain, plain: None }
             }
         }
@@ -254,7 +254,7 @@ impl Crm {
     ) -> Result<Option<Bytes>, String> {
         let too_many = |_| "too many questions have no answer yet".to_owned();
         let _place = self.questions.try_acquire().map_err(too_many)?;
-        let body = Bytes::from(self.question_about(new).to_string());
+        let body = Bytes::from(self.lookup_request(new).to_string());
         let signed = self.secret.as_ref();
         let signed = signed.map(|secret| secret.sign(id.as_str(), SystemTime::now(), &body));
         let headers = signed.unwrap_or_default();
@@ -276,7 +276,7 @@ impl Crm {
 
     /// Builds the lookup request. Numbers are normalised as they will be on the contact, so that
     /// the CRM sees one number per customer.
-    fn question_about(&self, new: &stored::Enqueue) -> serde_json::Value {
+    fn lookup_request(&self, new: &stored::Enqueue) -> serde_json::Value {
         let mut attributes = attributes(&new.attributes);
         let is_call = matches!(new.channel(), stored::Channel::Voice | stored::Channel::Callback);
         let sender = if is_call { NumberSource::Telephone } else { NumberSource::Text };
@@ -297,10 +297,10 @@ impl Crm {
     }
 
     /// Logs a rate-limited warning about a failed lookup or invalid response.
-    pub fn complain(&self, queue: &str, why: &str) {
+    pub fn warn_rate_limited(&self, queue: &str, why: &str) {
         // Poisoning is harmless, since the value is replaced as a whole.
         let mut last = self.complained.lock().unwrap_or_else(PoisonError::into_inner);
-        if last.is_none_or(|last| last.elapsed() >= COMPLAIN_EVERY) {
+        if last.is_none_or(|last| last.elapsed() >= WARNING_INTERVAL) {
             *last = Some(Instant::now());
             tracing::warn!(queue, why, "what the CRM says of a customer is left out");
         }

@@ -69,7 +69,7 @@ async fn lookup_uses_normalised_number() {
         let plan = Some(number_plan_to_stored(&centre::NumberPlan::new(country)));
         api::get_rules_response::Numbers { site: site.map(str::to_owned), plan }
     });
-    crm.learn_numbers(dialled.into());
+    crm.update_number_plans(dialled.into());
     let written = "030 1234567";
     let from = stored::Attribute { name: "from".to_owned(), value: written.to_owned() };
     let attributes = stored::Attributes { items: vec![from] }.encode_to_vec();
@@ -128,13 +128,13 @@ fn only_unknown_agent_or_skill_is_dropped() {
         ..plain.clone()
     };
     let known = Known { contact, plain: Some(plain.clone()) };
-    let known = known.without_fault("there is no agent vera");
+    let known = known.fallback_after_rejection("there is no agent vera");
     assert_eq!((known.contact.priority, &known.contact.preferred), (9, &None));
     assert_eq!(known.contact.requirements, needs(&["english", "welsh"]));
-    let known = known.without_fault("there is no skill welsh");
+    let known = known.fallback_after_rejection("there is no skill welsh");
     assert_eq!((known.contact.priority, &known.contact.requirements), (9, &plain.requirements));
     // The client itself requested this skill.
-    let known = known.without_fault("there is no skill english");
+    let known = known.fallback_after_rejection("there is no skill english");
     assert!(known.contact == plain && known.plain.is_none());
 }
 
@@ -163,6 +163,6 @@ async fn screen_pop_opens_window_unless_framed_or_manual() {
         let page = stored::CardPage { url: "https://crm.example/".to_owned(), framed, by_hand };
         let rules = Some(stored::CardRules { page: Some(page), look_up: None });
         crm.learn(vec![api::get_rules_response::Card { queue: "support".to_owned(), rules }]);
-        assert_eq!(crm.in_windows().await.contains("support"), opens);
+        assert_eq!(crm.windowed_pop_queues().await.contains("support"), opens);
     }
 }

@@ -21,7 +21,7 @@ const REQUEST_REUSED: &str = "request-reused";
 /// Introduces a deadline, in log time, in an `Idempotency-Key`: `"8e03978e";until=1797877800000`.
 /// Keys may have parameters (RFC 9651). Older gateways treat them as part of the key, so retries
 /// are still recognised there.
-const UNTIL: &str = "\";until=";
+const DEADLINE_PARAMETER: &str = "\";until=";
 
 /// The identity that a request shares with its retries. The default is not idempotent.
 #[derive(Default)]
@@ -39,7 +39,7 @@ impl Once {
         let asked = key.map(|key| {
             format!("{key}\0{} {}\0{}", head.method, head.uri, String::from_utf8_lossy(body))
         });
-        let until_ms = key.and_then(|key| key.rsplit_once(UNTIL)?.1.parse().ok());
+        let until_ms = key.and_then(|key| key.rsplit_once(DEADLINE_PARAMETER)?.1.parse().ok());
         Ok(Self { asked, until_ms })
     }
 

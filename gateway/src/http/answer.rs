@@ -69,7 +69,7 @@ pub(super) fn whole(text: impl Into<Bytes>) -> Body {
     Full::new(text.into()).boxed_unsync()
 }
 
-pub(super) fn json_of(status: StatusCode, value: &impl Serialize) -> Response<Body> {
+pub(super) fn json_with_status(status: StatusCode, value: &impl Serialize) -> Response<Body> {
     // Cannot fail: all keys are strings.
     let mut text = serde_json::to_string(value).unwrap_or_default();
     text.push('\n');
@@ -77,5 +77,5 @@ pub(super) fn json_of(status: StatusCode, value: &impl Serialize) -> Response<Bo
 }
 
 pub(super) fn ok(value: &impl Serialize) -> Response<Body> {
-    json_of(StatusCode::OK, value)
+    json_with_status(StatusCode::OK, value)
 }

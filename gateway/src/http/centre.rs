@@ -114,7 +114,7 @@ impl Visit {
         let answer = self.ask(ask).await?;
         let agent = answer.agent.as_ref();
         let agent = agent.ok_or_else(|| Problem::not_found(format!("there is no agent {id:?}")))?;
-        Ok(ok(&views::as_of(views::whole_agent(agent), answer.freshness.as_ref())))
+        Ok(ok(&views::as_of(views::agent_detail(agent), answer.freshness.as_ref())))
     }
 
     pub async fn list_sites(&self) -> Result<Response<Body>, Problem> {

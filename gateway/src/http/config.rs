@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use serde::Deserialize;
 
-use super::seat::{Pages, WrittenPages};
+use super::seat::{Pages, RawPagesConfig};
 use crate::numbers::NumberPlan;
 use crate::outbound::Secret;
 
@@ -46,7 +46,7 @@ impl Written {
     /// Validates this section and `[pages]`. Relative paths are resolved against `folder`.
     pub(crate) fn check(
         self,
-        pages: Option<WrittenPages>,
+        pages: Option<RawPagesConfig>,
         folder: &Path,
     ) -> Result<HttpConfig, String> {
         let listen: SocketAddr = self.listen.parse().map_err(|_| {

@@ -23,25 +23,25 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use tonic::metadata::MetadataMap;
 
-use super::answer::{Body, json_of, no_content, ok};
+use super::answer::{Body, json_with_status, no_content, ok};
 use super::problem::Problem;
 use super::query::Query;
 use super::views::{self, Attributes, Contacts, Offers, Records, Time};
 use super::visit::Visit;
 use crate::contact::CALLBACK;
 use crate::crm::{Crm, Known, fingerprint};
-use crate::nodes::CALL;
+use crate::nodes::CALL_TIMEOUT;
 use crate::numbers::NumberPlan;
 
 /// The level of a skill that is listed without one.
 const ANY_LEVEL: u32 = 1;
 /// Attributes that hold a customer's phone number. `customer` is excluded, since it may be an id.
-const NUMBERS: [&str; 2] = ["from", CALLBACK];
+const NUMBER_ATTRIBUTES: [&str; 2] = ["from", CALLBACK];
 /// A `PUT` repeated within this time is a retry after a lost response. Later, it means that the
 /// customer has written again. Longer than any call to the cluster, so that a first attempt is
 /// never mistaken for that.
-const REPEATED_WITHIN: Duration = Duration::from_secs(60);
-const _: () = assert!(CALL.as_secs() < REPEATED_WITHIN.as_secs());
+const RETRY_WINDOW: Duration = Duration::from_secs(60);
+const _: () = assert!(CALL_TIMEOUT.as_secs() < RETRY_WINDOW.as_secs());
 
 /// A new contact, as a program sends it.
 #[derive(Debug, Deserialize, JsonSchema)]
@@ -117,7 +117,7 @@ enum Became {
 
 impl PutIn {
     /// Builds the response from the cluster's reply.
-    fn of(id: &str, told: &Told) -> Self {
+    fn of(id: &str, told: &EnqueueReply) -> Self {
         let over = told.over_after.is_some();
         let put_in = Self { contact: id.to_owned(), over, ..Self::default() };
         match &told.reply {
@@ -139,7 +139,7 @@ impl PutIn {
 }
 
 /// The cluster's reply to an enqueue.
-struct Told {
+struct EnqueueReply {
     reply: Reply,
     /// The time since the original enqueue, if this is a replayed reply for a contact that has
     /// closed.
@@ -193,10 +193,10 @@ impl Visit {
         new: NewContact,
     ) -> Result<Response<Body>, Problem> {
         let told = self.enqueue(crm, id, new).await?;
-        if told.over_after.is_some_and(|age| age > REPEATED_WITHIN) {
+        if told.over_after.is_some_and(|age| age > RETRY_WINDOW) {
             return Err(Rejection::ContactOver { contact: ContactId::new(id)? }.into());
         }
-        Ok(json_of(StatusCode::OK, &PutIn::of(id, &told)))
+        Ok(json_with_status(StatusCode::OK, &PutIn::of(id, &told)))
     }
 
     /// Creates a contact under an id derived from the `Idempotency-Key`. The same key always counts
@@ -209,31 +209,31 @@ impl Visit {
     ) -> Result<Response<Body>, Problem> {
         let id = format!("http-{}", self.key.derive(once));
         let told = self.enqueue(crm, &id, new).await?;
-        let mut response = json_of(StatusCode::CREATED, &PutIn::of(&id, &told));
+        let mut response = json_with_status(StatusCode::CREATED, &PutIn::of(&id, &told));
         if let Ok(location) = HeaderValue::try_from(format!("/v1/contacts/{id}")) {
             response.headers_mut().insert(LOCATION, location);
         }
         Ok(response)
     }
 
-    async fn enqueue(&self, crm: &Crm, id: &str, new: NewContact) -> Result<Told, Problem> {
+    async fn enqueue(&self, crm: &Crm, id: &str, new: NewContact) -> Result<EnqueueReply, Problem> {
         let written = new.command(id);
-        let new = in_full(written.clone(), &crm.numbers);
+        let new = normalise_numbers(written.clone(), &crm.numbers);
         let mut known = match crm.may_ask(&new.queue) {
             true => {
-                self.check_right().await?;
+                self.check_enqueue_permission().await?;
                 crm.ask(new).await
             }
             false => Known { contact: new, plain: None },
         };
-        let mut sent = self.send(&known.contact).await;
+        let mut sent = self.send_enqueue(&known.contact).await;
         // The CRM may have named an unknown agent or skill.
         while let Err(ClientError::Refused { message, .. }) = &sent
             && known.plain.is_some()
         {
-            crm.complain(&known.contact.queue, message);
-            known = known.without_fault(message);
-            sent = self.send(&known.contact).await;
+            crm.warn_rate_limited(&known.contact.queue, message);
+            known = known.fallback_after_rejection(message);
+            sent = self.send_enqueue(&known.contact).await;
         }
         // Gateways of release 5d74c742 do not normalise numbers, and this may be a retry of such a
         // request.
@@ -241,19 +241,19 @@ impl Visit {
             && code == "contact-id-reused"
             && known.contact != written
         {
-            sent = self.send(&written).await;
+            sent = self.send_enqueue(&written).await;
         }
         Ok(sent?)
     }
 
-    async fn send(&self, new: &stored::Enqueue) -> Result<Told, ClientError> {
+    async fn send_enqueue(&self, new: &stored::Enqueue) -> Result<EnqueueReply, ClientError> {
         let over_after = OnceLock::new();
         let sent = self.client.command(|channel| {
             let (request, over_after) = (self.key.request(new.clone()), &over_after);
             async move {
                 let answer = ContactsClient::new(channel).enqueue(request).await;
                 answer.inspect(|answer| {
-                    if let Some(age) = age_if_over(answer.metadata()) {
+                    if let Some(age) = age_if_closed(answer.metadata()) {
                         // Set at most once: no further node is tried after this reply.
                         let _ = over_after.set(age);
                     }
@@ -261,12 +261,12 @@ impl Visit {
             }
         });
         let reply = sent.await?.reply;
-        Ok(Told { reply, over_after: over_after.into_inner() })
+        Ok(EnqueueReply { reply, over_after: over_after.into_inner() })
     }
 
     /// Checks that the key's owner may create contacts, so that unauthorised clients cannot trigger
     /// CRM lookups.
-    async fn check_right(&self) -> Result<(), Problem> {
+    async fn check_enqueue_permission(&self) -> Result<(), Problem> {
         let sent = self.client.command(|channel| {
             // No contact has this id, so the node checks the key and then rejects the command.
             let request = self.key.request(HangUp { contact: String::new() });
@@ -284,7 +284,7 @@ impl Visit {
             let request = self.key.request(HangUp { contact: id.to_owned() });
             async move { ContactsClient::new(channel).hang_up(request).await }
         });
-        sent.await.map_err(Problem::of_removal)?;
+        sent.await.map_err(Problem::for_removal_error)?;
         Ok(no_content())
     }
 
@@ -300,7 +300,7 @@ impl Visit {
         };
         let page = match query.is_true("export")? {
             true => self.ask(client::Export(ask)).await?,
-            false => self.contacts_now(ask).await?,
+            false => self.live_contacts(ask).await?,
         };
         let contacts = page.contacts.iter().map(views::contact).collect();
         let list = Contacts { contacts, total: page.total };
@@ -316,13 +316,13 @@ impl Visit {
             page_size: query.number("limit")?,
             ..api::ListContactsRequest::default()
         };
-        let page = self.contacts_now(ask).await?;
+        let page = self.live_contacts(ask).await?;
         let offers = page.contacts.iter().filter_map(views::offer).collect();
         let list = Offers { offers, total: page.total };
         Ok(ok(&views::as_of(list, page.freshness.as_ref())))
     }
 
-    async fn contacts_now(
+    async fn live_contacts(
         &self,
         ask: api::ListContactsRequest,
     ) -> Result<api::ListContactsResponse, Problem> {
@@ -330,21 +330,21 @@ impl Visit {
     }
 
     pub async fn get_contact(&self, id: &str) -> Result<Response<Body>, Problem> {
-        let found = self.look_up(id).await?;
+        let found = self.look_up_contact(id).await?;
         let shown = match (&found.live, &found.closed, found.records.first()) {
-            (Some(live), ..) => views::whole_contact(live),
-            (None, _, Some(record)) => views::closed_record(record),
+            (Some(live), ..) => views::contact_detail(live),
+            (None, _, Some(record)) => views::closed_contact(record),
             (None, Some(closed), None) => views::closed(closed),
-            (None, None, None) => return Err(nobody_knows(id)),
+            (None, None, None) => return Err(contact_not_found(id)),
         };
         Ok(ok(&views::as_of(shown, found.freshness.as_ref())))
     }
 
     /// Lists the records of a closed contact.
     pub async fn list_records(&self, id: &str) -> Result<Response<Body>, Problem> {
-        let found = self.look_up(id).await?;
+        let found = self.look_up_contact(id).await?;
         if !is_known(&found) {
-            return Err(nobody_knows(id));
+            return Err(contact_not_found(id));
         }
         let list = Records {
             records: found.records.iter().map(views::whole_record).collect(),
@@ -356,12 +356,12 @@ impl Visit {
 
     /// Looks up a contact. A lagging node may not know a new one, so a miss is confirmed by a
     /// linearizable read.
-    async fn look_up(&self, id: &str) -> Result<api::GetContactResponse, Problem> {
-        let found = self.ask_for(id, false).await?;
-        if is_known(&found) { Ok(found) } else { self.ask_for(id, true).await }
+    async fn look_up_contact(&self, id: &str) -> Result<api::GetContactResponse, Problem> {
+        let found = self.query_contact(id, false).await?;
+        if is_known(&found) { Ok(found) } else { self.query_contact(id, true).await }
     }
 
-    async fn ask_for(
+    async fn query_contact(
         &self,
         id: &str,
         linearizable: bool,
@@ -374,11 +374,12 @@ impl Visit {
 /// Normalises the customer's numbers to the form used by trunks and agents, so that each customer
 /// has one identity. A client may act for any site, so a number without an area code is left
 /// unchanged.
-fn in_full(new: stored::Enqueue, numbers: &NumberPlan) -> stored::Enqueue {
+fn normalise_numbers(new: stored::Enqueue, numbers: &NumberPlan) -> stored::Enqueue {
     let site = new.site.as_deref().unwrap_or_default();
     let mut all = stored::Attributes::decode(&*new.attributes).unwrap_or_default();
     let mut is_as_written = true;
-    for item in all.items.iter_mut().filter(|item| NUMBERS.contains(&item.name.as_str())) {
+    for item in all.items.iter_mut().filter(|item| NUMBER_ATTRIBUTES.contains(&item.name.as_str()))
+    {
         if let Some(number) = numbers.of_customer(&item.value, site) {
             is_as_written &= number == item.value;
             item.value = number;
@@ -394,7 +395,7 @@ fn in_full(new: stored::Enqueue, numbers: &NumberPlan) -> stored::Enqueue {
 
 /// Returns the time since the original enqueue if the contact had closed before this one, otherwise
 /// `None`.
-fn age_if_over(metadata: &MetadataMap) -> Option<Duration> {
+fn age_if_closed(metadata: &MetadataMap) -> Option<Duration> {
     let age = metadata.get(CONTACT_OVER)?.to_str().ok()?;
     age.parse().ok().map(Duration::from_millis)
 }
@@ -403,7 +404,7 @@ fn is_known(found: &api::GetContactResponse) -> bool {
     found.live.is_some() || found.closed.is_some() || !found.records.is_empty()
 }
 
-fn nobody_knows(id: &str) -> Problem {
+fn contact_not_found(id: &str) -> Problem {
     Problem::not_found(format!("there is no contact {id:?}"))
 }
 
@@ -419,7 +420,7 @@ mod tests {
             let attributes = json!({ "from": from, "callback": from, "customer": from });
             let new = json!({ "queue": "support", "channel": "message", "site": site, "attributes": attributes });
             let new = NewContact::parse(new.to_string().as_bytes()).expect("a contact");
-            let new = in_full(new.command("t-1"), &NumberPlan::kyiv());
+            let new = normalise_numbers(new.command("t-1"), &NumberPlan::kyiv());
             let got = views::attributes(&new.attributes);
             assert_eq!((&got["callback"], got["customer"].as_str()), (&got["from"], from));
             (got["from"].clone(), new.asked_for)

@@ -20,7 +20,7 @@ pub(super) const HOURS: u64 = 4;
 pub(super) const HOURS_MAX: u64 = 24;
 /// Time after the end of an interval by which a node has certainly stored a dashboard snapshot,
 /// which it does every 10 s.
-const KEPT_AFTER_MS: u64 = 20_000;
+const SNAPSHOT_DELAY_MS: u64 = 20_000;
 
 /// The last hours of each queue.
 #[derive(Default, Serialize, JsonSchema)]
@@ -40,7 +40,7 @@ struct Point {
 }
 
 impl Visit {
-    pub async fn get_curves(&self, query: &Query) -> Result<Response<Body>, Problem> {
+    pub async fn get_time_series(&self, query: &Query) -> Result<Response<Body>, Problem> {
         let hours = match query.number::<u64>("hours")? {
             0 => HOURS,
             hours if hours <= HOURS_MAX => hours,
@@ -55,12 +55,12 @@ impl Visit {
         let mut curves = Curves::default();
         // The current interval ends in the future, and is shown as it stands now.
         for end in (first..=last + INTERVAL.0).step_by(INTERVAL.0 as usize) {
-            let screen = self.look(now.min(end + KEPT_AFTER_MS)).await?;
+            let screen = self.snapshot_at(now.min(end + SNAPSHOT_DELAY_MS)).await?;
             let Some(screen) = screen else { continue };
             let at = screen.freshness.map_or(end, |freshness| freshness.now_ms.min(end));
             for queue in screen.queues {
                 let id = queue.config.map(|config| config.id).unwrap_or_default();
-                if let Some(counters) = quarter(queue.metrics, end) {
+                if let Some(counters) = interval_counters(queue.metrics, end) {
                     let level = views::service_level(counters);
                     let point = Point { at: views::time(at), level, waiting: queue.waiting };
                     curves.queues.entry(id).or_default().push(point);
@@ -71,13 +71,16 @@ impl Visit {
     }
 
     /// Returns the dashboard snapshot for a time, or `None` if none is stored.
-    async fn look(&self, at_ms: u64) -> Result<Option<api::Screen>, Problem> {
+    async fn snapshot_at(&self, at_ms: u64) -> Result<Option<api::Screen>, Problem> {
         Ok(self.ask(api::GetScreenRequest { at_ms }).await?.screen)
     }
 }
 
 /// Returns the counters of the interval that ends at `end`, or `None` if the snapshot is too old.
-fn quarter(metrics: Option<stored::QueueMetrics>, end: u64) -> Option<stored::QueueCounters> {
+fn interval_counters(
+    metrics: Option<stored::QueueMetrics>,
+    end: u64,
+) -> Option<stored::QueueCounters> {
     let stored::QueueMetrics { interval_start_ms, interval, previous, .. } = metrics?;
     if interval_start_ms == end {
         return Some(previous.unwrap_or_default());
@@ -99,10 +102,11 @@ mod tests {
             previous: counters(2),
             ..stored::QueueMetrics::default()
         };
-        let offered = |end| quarter(Some(metrics.clone()), end).map(|counters| counters.offered);
+        let offered =
+            |end| interval_counters(Some(metrics.clone()), end).map(|counters| counters.offered);
         assert_eq!(offered(start), Some(2));
         assert_eq!(offered(start + INTERVAL.0), Some(1));
         assert_eq!(offered(start + 2 * INTERVAL.0), None, "nothing newer was kept");
-        assert_eq!(quarter(None, start), None);
+        assert_eq!(interval_counters(None, start), None);
     }
 }

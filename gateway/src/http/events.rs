@@ -22,7 +22,7 @@ use super::problem::Problem;
 use super::views::{self, Record, Time, time, word};
 
 /// The event kinds that a client receives by default.
-const KINDS: [(&str, Kind); 2] = [("contact", Kind::Contact), ("agent", Kind::Agent)];
+const DEFAULT_KINDS: [(&str, Kind); 2] = [("contact", Kind::Contact), ("agent", Kind::Agent)];
 
 /// A client's event subscription.
 pub(super) struct Wanted {
@@ -42,7 +42,8 @@ impl Wanted {
             Some(None) => return Err(Problem::bad_request("this `Last-Event-ID` is of no event")),
             after => after.flatten(),
         };
-        let kinds = KINDS.into_iter().filter(|(name, _)| about.is_none_or(|about| about == *name));
+        let kinds =
+            DEFAULT_KINDS.into_iter().filter(|(name, _)| about.is_none_or(|about| about == *name));
         let kinds: Vec<_> = kinds.map(|(_, kind)| kind).collect();
         match kinds.is_empty() {
             true => Err(Problem::bad_request("`about` is contact or agent")),
@@ -178,7 +179,7 @@ pub(super) fn cloud_events<'a>(
     // Ids must not depend on the filter, since all clients must see the same ids.
     let mut alike: HashMap<(&str, &str), usize> = HashMap::new();
     let events = happened.events.iter().filter_map(|event| {
-        let (kind, subject, data) = described(event)?;
+        let (kind, subject, data) = describe_event(event)?;
         debug_assert!(EVENTS.contains(&kind), "webhooks cannot be limited to {kind}");
         let before = alike.entry((kind, subject)).or_default();
         let ordinal = *before;
@@ -226,21 +227,21 @@ pub(super) fn written(happened: &Happened, token: api::Token, source: &str) -> O
 }
 
 /// Returns an event's type, subject and data, or `None` if the event is not public.
-fn described(event: &stored::Event) -> Option<(&'static str, &str, Data<'_>)> {
+fn describe_event(event: &stored::Event) -> Option<(&'static str, &str, Data<'_>)> {
     match event.event.as_ref()? {
         stored::event::Event::Contact(about) => {
-            let (kind, data) = of_contact(about.event.as_ref()?)?;
+            let (kind, data) = describe_contact_event(about.event.as_ref()?)?;
             Some((kind, &about.contact, data))
         }
         stored::event::Event::Agent(about) => {
-            let (kind, data) = of_agent(about.event.as_ref()?)?;
+            let (kind, data) = describe_agent_event(about.event.as_ref()?)?;
             Some((kind, &about.agent, data))
         }
         _ => None,
     }
 }
 
-fn of_contact(event: &contact_event::Event) -> Option<(&'static str, Data<'_>)> {
+fn describe_contact_event(event: &contact_event::Event) -> Option<(&'static str, Data<'_>)> {
     use contact_event::{
         Accepted, Connected, DispositionSet, Enqueued, Event as E, Offered, Overflowed, Transferred,
     };
@@ -273,10 +274,10 @@ fn of_contact(event: &contact_event::Event) -> Option<(&'static str, Data<'_>)> 
         }
         E::BecameCallback(_) => ("contact.became-callback", Data::Nothing {}),
         E::DispositionSet(DispositionSet { disposition, resolved }) => {
-            noted(Some(disposition), Some(*resolved))
+            describe_disposition(Some(disposition), Some(*resolved))
         }
-        E::SubjectSet(disposition) => noted(Some(disposition), None),
-        E::ResolvedSet(resolved) => noted(None, Some(*resolved)),
+        E::SubjectSet(disposition) => describe_disposition(Some(disposition), None),
+        E::ResolvedSet(resolved) => describe_disposition(None, Some(*resolved)),
         E::RecordingSet(recording) => ("contact.recording-set", Data::Recording { recording }),
         E::CsatReceived(score) => ("contact.csat-received", Data::Csat { csat: *score }),
         E::Closed(record) => ("contact.closed", Data::Closed(Box::new(views::record(record)))),
@@ -285,11 +286,14 @@ fn of_contact(event: &contact_event::Event) -> Option<(&'static str, Data<'_>)> 
     })
 }
 
-fn noted(disposition: Option<&str>, resolved: Option<bool>) -> (&'static str, Data<'_>) {
+fn describe_disposition(
+    disposition: Option<&str>,
+    resolved: Option<bool>,
+) -> (&'static str, Data<'_>) {
     ("contact.disposition-set", Data::Noted { disposition, resolved })
 }
 
-fn of_agent(event: &agent_event::Event) -> Option<(&'static str, Data<'_>)> {
+fn describe_agent_event(event: &agent_event::Event) -> Option<(&'static str, Data<'_>)> {
     use agent_event::Event as E;
     Some(match event {
         E::LoggedIn(session) => ("agent.logged-in", Data::LoggedIn { site: &session.site }),

@@ -29,21 +29,21 @@ use super::problem::Problem;
 use super::source::{Begun, Source};
 
 /// The keep-alive interval, which lets a client detect a failed gateway within two seconds.
-const SIGN_EVERY: Duration = Duration::from_secs(1);
+const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(1);
 /// The keep-alive: an SSE comment, which clients ignore.
-const SIGN: &str = ":\n\n";
+const KEEP_ALIVE: &str = ":\n\n";
 /// Timeout for starting a watch on any node. Long enough for the loss of a site and an election.
-const BEGIN_WITHIN: Duration = Duration::from_secs(15);
+const WATCH_START_TIMEOUT: Duration = Duration::from_secs(15);
 /// Delay before all nodes are tried again.
-const PAUSE: Duration = Duration::from_millis(200);
+const RETRY_DELAY: Duration = Duration::from_millis(200);
 /// Maximum number of messages queued for the client.
-const WAITING_MAX: usize = 16;
+const QUEUED_MAX: usize = 16;
 /// Timeout for the client to make room for another message.
-const TAKEN_WITHIN: Duration = Duration::from_secs(10);
+const SEND_TIMEOUT: Duration = Duration::from_secs(10);
 /// The lifetime of a stream. Clients reconnect automatically, which revalidates their key.
-const LASTS: Duration = Duration::from_secs(3_600);
+const STREAM_LIFETIME: Duration = Duration::from_secs(3_600);
 
-struct Feed {
+struct EventFeed {
     source: Source,
     watch: Watch,
     program: mpsc::Sender<String>,
@@ -64,10 +64,10 @@ pub(super) async fn open(
     let watch = begin(&source, after).await?;
     // Send a checkpoint, so that a client disconnected before the first event can resume.
     let first = format!("retry: 1000\n{}", checkpoint(watch.token(), source.nodes.source()));
-    let (program, texts) = mpsc::channel(WAITING_MAX);
+    let (program, texts) = mpsc::channel(QUEUED_MAX);
     let now = Instant::now();
-    let (sign_at, ends) = (now + SIGN_EVERY, now + LASTS);
-    tokio::spawn(Feed { source, watch, program, sign_at, ends, _permit: permit }.run(first));
+    let (sign_at, ends) = (now + KEEP_ALIVE_INTERVAL, now + STREAM_LIFETIME);
+    tokio::spawn(EventFeed { source, watch, program, sign_at, ends, _permit: permit }.run(first));
     let events = stream::unfold(texts, |mut texts| async move {
         let text = texts.recv().await?;
         Some((Bytes::from(text), texts))
@@ -77,16 +77,16 @@ pub(super) async fn open(
 
 /// Starts a watch on the first node that can serve it, retrying through an election.
 async fn begin(source: &Source, after: Option<api::Token>) -> Result<Watch, Problem> {
-    let until = Instant::now() + BEGIN_WITHIN;
+    let until = Instant::now() + WATCH_START_TIMEOUT;
     loop {
         match source.begin(after).await? {
-            Begun::Stands(watch) => return Ok(*watch),
+            Begun::Established(watch) => return Ok(*watch),
             Begun::Gone(_) => {
                 let detail = "what happened after this event is not kept any more: read what there is, and begin \
                               without `Last-Event-ID`";
                 return Err(Problem::new(StatusCode::GONE, "events-gone", detail));
             }
-            Begun::Later => sleep(PAUSE).await,
+            Begun::Later => sleep(RETRY_DELAY).await,
         }
         if Instant::now() >= until {
             return Err(Problem::unavailable());
@@ -94,7 +94,7 @@ async fn begin(source: &Source, after: Option<api::Token>) -> Result<Watch, Prob
     }
 }
 
-impl Feed {
+impl EventFeed {
     /// Sends events until the lifetime expires, no node can continue, or the client is too slow.
     /// The client then reconnects.
     async fn run(mut self, first: String) {
@@ -103,7 +103,7 @@ impl Feed {
             if send(&self.program, next).await.is_none() {
                 return;
             }
-            self.sign_at = Instant::now() + SIGN_EVERY;
+            self.sign_at = Instant::now() + KEEP_ALIVE_INTERVAL;
             text = self.next().await;
         }
     }
@@ -112,7 +112,7 @@ impl Feed {
     async fn next(&mut self) -> Option<String> {
         while Instant::now() < self.ends {
             match timeout_at(self.sign_at, self.watch.next()).await {
-                Err(_) => return Some(SIGN.to_owned()),
+                Err(_) => return Some(KEEP_ALIVE.to_owned()),
                 Ok(Ok(happened)) => {
                     let source = self.source.nodes.source();
                     let text = written(&happened, self.watch.token(), source);
@@ -121,12 +121,12 @@ impl Feed {
                     }
                     // A long run of non-public events must not suppress keep-alives.
                     if Instant::now() >= self.sign_at {
-                        return Some(SIGN.to_owned());
+                        return Some(KEEP_ALIVE.to_owned());
                     }
                 }
                 Ok(Err(WatchError::Elsewhere(why))) => {
                     tracing::debug!(why, "events go on at another node");
-                    self.go_on().await?;
+                    self.fail_over().await?;
                 }
                 Ok(Err(WatchError::Compacted)) => return None,
             }
@@ -135,13 +135,13 @@ impl Feed {
     }
 
     /// Resumes on another node, sending keep-alives in the meantime. Returns `None` if no node can.
-    async fn go_on(&mut self) -> Option<()> {
+    async fn fail_over(&mut self) -> Option<()> {
         let watch = {
             let mut begins = pin!(begin(&self.source, Some(self.watch.token())));
             loop {
-                match timeout(SIGN_EVERY, begins.as_mut()).await {
+                match timeout(KEEP_ALIVE_INTERVAL, begins.as_mut()).await {
                     Ok(begun) => break begun.ok()?,
-                    Err(_) => send(&self.program, SIGN.to_owned()).await?,
+                    Err(_) => send(&self.program, KEEP_ALIVE.to_owned()).await?,
                 }
             }
         };
@@ -152,7 +152,7 @@ impl Feed {
 
 /// Queues a message. Returns `None` if the client has disconnected or is too slow.
 async fn send(program: &mpsc::Sender<String>, text: String) -> Option<()> {
-    timeout(TAKEN_WITHIN, program.send(text)).await.ok()?.ok()
+    timeout(SEND_TIMEOUT, program.send(text)).await.ok()?.ok()
 }
 
 #[cfg(test)]
@@ -161,16 +161,16 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn stalled_client_loses_its_stream() {
-        let (program, mut texts) = mpsc::channel(WAITING_MAX);
-        for _ in 0..WAITING_MAX {
-            send(&program, SIGN.to_owned()).await.expect("room");
+        let (program, mut texts) = mpsc::channel(QUEUED_MAX);
+        for _ in 0..QUEUED_MAX {
+            send(&program, KEEP_ALIVE.to_owned()).await.expect("room");
         }
         let begun = Instant::now();
-        assert!(send(&program, SIGN.to_owned()).await.is_none());
-        assert_eq!(begun.elapsed().as_secs(), TAKEN_WITHIN.as_secs());
+        assert!(send(&program, KEEP_ALIVE.to_owned()).await.is_none());
+        assert_eq!(begun.elapsed().as_secs(), SEND_TIMEOUT.as_secs());
         texts.recv().await.expect("a text");
-        assert!(send(&program, SIGN.to_owned()).await.is_some(), "it reads again in time");
+        assert!(send(&program, KEEP_ALIVE.to_owned()).await.is_some(), "it reads again in time");
         drop(texts);
-        assert!(send(&program, SIGN.to_owned()).await.is_none(), "it has left");
+        assert!(send(&program, KEEP_ALIVE.to_owned()).await.is_none(), "it has left");
     }
 }

@@ -18,14 +18,14 @@ use super::answer::{Body, ok};
 use super::centre::Wanted;
 use super::parts::parse_time;
 use super::problem::Problem;
-use super::supervision::{Grades, moving};
+use super::supervision::{Grades, move_command};
 use super::views::{self, WhenClosed};
 use super::visit::Visit;
 
 /// A supervisor action to preview.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
-pub(super) enum Considered {
+pub(super) enum PreviewAction {
     Move { contact: String, queue: String },
     Remove { contact: String },
     Close { queue: String, until: String, flush: bool },
@@ -35,7 +35,7 @@ pub(super) enum Considered {
     SteerAgent { agent: String, state: Wanted },
 }
 
-impl Considered {
+impl PreviewAction {
     fn into_command(self) -> Result<Group, Problem> {
         let expected = None;
         Ok(match self {
@@ -54,7 +54,7 @@ impl Considered {
                 of_config(config_command::Command::ReopenQueue(ReopenQueue { queue, expected }))
             }
             Self::MoveAgent { agent, queues, home_site, for_ms } => {
-                of_config(moving(agent, queues, Some(home_site), for_ms, expected))
+                of_config(move_command(agent, queues, Some(home_site), for_ms, expected))
             }
             Self::EndMove { agent } => {
                 of_config(config_command::Command::EndMove(EndMove { agent, expected }))
@@ -71,7 +71,7 @@ impl Considered {
 impl Visit {
     /// Previews an action's effect on customers, queues and agents. An invalid action gets the same
     /// rejection as the real one.
-    pub async fn foretell(&self, what: Considered) -> Result<Response<Body>, Problem> {
+    pub async fn foretell(&self, what: PreviewAction) -> Result<Response<Body>, Problem> {
         let commands = vec![stored::AnyCommand { command: Some(what.into_command()?) }];
         let ask = api::PreviewRequest { linearizable: true, commands, ..Default::default() };
         let api::PreviewResponse { answers, fates, staffing, agents, newcomers, .. } =

@@ -14,10 +14,10 @@ use super::problem::Problem;
 /// Maximum concurrent connections: 2,500 agent workspaces with two or three each.
 pub(super) const CONNECTIONS_MAX: usize = 8_192;
 /// Maximum concurrent unauthenticated connections.
-pub(super) const STRANGERS_MAX: usize = 4_096;
+pub(super) const UNAUTHENTICATED_MAX: usize = 4_096;
 /// Maximum unauthenticated connections per address, which may be a whole office. Four addresses
 /// that fill their share with idle connections lock out all new clients.
-pub(super) const STRANGERS_PER_ADDRESS_MAX: usize = 1_024;
+pub(super) const UNAUTHENTICATED_PER_ADDRESS_MAX: usize = 1_024;
 /// Maximum size of a request head, and of a single write.
 pub(super) const HEAD_BYTES_MAX: usize = 16 << 10;
 /// Maximum number of request headers.
@@ -33,7 +33,7 @@ pub(super) const BODY_TIMEOUT: Duration = Duration::from_secs(10);
 pub(super) const WRITE_TIMEOUT: Duration = Duration::from_secs(30);
 /// Timeout for TCP acknowledgements. Detects a sleeping or disconnected machine, whose agent should
 /// soon stop getting offers.
-pub(super) const CONFIRM_TIMEOUT: Duration = Duration::from_secs(10);
+pub(super) const TCP_ACK_TIMEOUT: Duration = Duration::from_secs(10);
 /// The lifetime of a connection. A request in progress gets the same time again to finish.
 pub(super) const CONNECTION_TIMEOUT: Duration = Duration::from_secs(2 * 3_600);
 /// Maximum concurrent event streams per key.
@@ -42,9 +42,9 @@ pub(super) const STREAMS_PER_KEY_MAX: usize = 8;
 pub(super) const STREAMS_MAX: usize = 200;
 /// Maximum concurrent agent workspace streams: 2,500, plus headroom for failover from a lost site
 /// and for streams about to end.
-pub(super) const PAGES_MAX: usize = 4_000;
+pub(super) const WORKSPACES_MAX: usize = 4_000;
 /// Maximum workspace streams per session. A new stream ends the earlier ones.
-pub(super) const PAGES_PER_SESSION_MAX: usize = 4;
+pub(super) const WORKSPACES_PER_SESSION_MAX: usize = 4;
 
 /// Maximum concurrent reads, which leaves CPU time for contacts and agents.
 pub(super) const READS_MAX: usize = 32;
@@ -61,26 +61,26 @@ pub(super) const RENEWALS_MAX: usize = 64;
 pub(super) const RENEWAL_WAIT: Duration = Duration::from_secs(5);
 /// Maximum concurrent lookups of sessions that are new to this gateway. When a site is lost, all
 /// its users arrive at once; the limit shields the leader from forged secrets.
-pub(super) const NEWCOMERS_MAX: usize = 64;
+pub(super) const SESSION_LOOKUPS_MAX: usize = 64;
 /// How long a session lookup waits for a permit.
-pub(super) const NEWCOMER_WAIT: Duration = Duration::from_secs(5);
+pub(super) const SESSION_LOOKUP_WAIT: Duration = Duration::from_secs(5);
 /// Maximum concurrent reports; large ones count until nearly sent. A report can have 100,000 rows,
 /// which take 100 MB, or twice that with a comparison period.
 pub(super) const REPORTS_MAX: usize = 2;
 /// Timeout for downloading a report: enough for 100 MB at 3 Mbit/s, or 200 MB at 6 Mbit/s.
-pub(super) const REPORT_SENT_WITHIN: Duration = Duration::from_secs(300);
+pub(super) const REPORT_DOWNLOAD_TIMEOUT: Duration = Duration::from_secs(300);
 /// How long a report waits for a permit.
 pub(super) const REPORT_WAIT: Duration = Duration::from_secs(10);
 
 /// The cost of a request to its key's bucket: 100 per second.
-const COST: Duration = Duration::from_millis(10);
+const REQUEST_COST: Duration = Duration::from_millis(10);
 /// The cost of a request to the shared bucket of keys not yet validated on this gateway: 20 per
 /// second. Each such request costs the leader a lookup, even for a forged key.
-const STRANGERS_COST: Duration = Duration::from_millis(50);
+const UNKNOWN_KEY_COST: Duration = Duration::from_millis(50);
 /// The cost of an invalid key or session to its source address: 50 per second. Beyond that,
 /// requests are rejected without querying the leader. An office whose sessions expired overnight
 /// sends one or two per open page.
-const REFUSAL_COST: Duration = Duration::from_millis(20);
+const REJECTION_COST: Duration = Duration::from_millis(20);
 /// The burst allowance: 200 requests per key, 40 for unknown keys, and 100 rejections.
 const BURST: Duration = Duration::from_secs(2);
 /// Maximum number of tracked valid keys, and of tracked addresses with rejections.
@@ -97,9 +97,9 @@ pub(super) enum Share {
 
 /// A token bucket, stored as the time until which past requests have consumed it.
 #[derive(Clone, Copy)]
-struct Bucket(Instant);
+struct TokenBucket(Instant);
 
-impl Bucket {
+impl TokenBucket {
     fn empty() -> Self {
         Self(Instant::now())
     }
@@ -121,25 +121,25 @@ impl Bucket {
     }
 }
 
-pub(super) struct Usage(Mutex<Used>);
+pub(super) struct Usage(Mutex<UsageState>);
 
-struct Used {
+struct UsageState {
     /// The read and write buckets of each validated key.
-    accepted: HashMap<PublicKey, [Bucket; 2]>,
-    strangers: Bucket,
+    accepted: HashMap<PublicKey, [TokenBucket; 2]>,
+    strangers: TokenBucket,
     /// The bucket of each address that has sent an invalid key or session.
-    refused: HashMap<IpAddr, Bucket>,
+    refused: HashMap<IpAddr, TokenBucket>,
 }
 
 impl Default for Usage {
     fn default() -> Self {
         let (accepted, refused) = (HashMap::new(), HashMap::new());
-        Self(Mutex::new(Used { accepted, strangers: Bucket::empty(), refused }))
+        Self(Mutex::new(UsageState { accepted, strangers: TokenBucket::empty(), refused }))
     }
 }
 
 impl Usage {
-    fn used(&self) -> MutexGuard<'_, Used> {
+    fn lock_state(&self) -> MutexGuard<'_, UsageState> {
         // Poisoning is harmless: each change is a single assignment.
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -151,13 +151,13 @@ impl Usage {
     /// Fails if the key has exceeded its rate, or the address has sent too many invalid
     /// credentials.
     pub fn count(&self, key: &PublicKey, share: Share, from: IpAddr) -> Result<(), Problem> {
-        let Used { accepted, strangers, refused } = &mut *self.used();
+        let UsageState { accepted, strangers, refused } = &mut *self.lock_state();
         if let Some(buckets) = accepted.get_mut(key) {
-            return buckets[share as usize].take(COST).map_err(|wait| {
+            return buckets[share as usize].take(REQUEST_COST).map_err(|wait| {
                 Problem::too_many("this key asks more often than 100 times a second", wait)
             });
         }
-        if let Some(Err(wait)) = refused.get(&from).map(|bucket| bucket.after(REFUSAL_COST)) {
+        if let Some(Err(wait)) = refused.get(&from).map(|bucket| bucket.after(REJECTION_COST)) {
             let why = "too many keys or sessions from your address were not good";
             return Err(Problem::too_many(why, wait));
         }
@@ -166,19 +166,19 @@ impl Usage {
         if key.is_session() {
             return Ok(());
         }
-        strangers.take(STRANGERS_COST).map_err(|wait| {
+        strangers.take(UNKNOWN_KEY_COST).map_err(|wait| {
             Problem::too_many("too many keys are new to this gateway at this moment", wait)
         })
     }
 
     /// Returns whether a key has been validated on this gateway.
     pub fn knows(&self, key: &PublicKey) -> bool {
-        self.used().accepted.contains_key(key)
+        self.lock_state().accepted.contains_key(key)
     }
 
     /// Records that the cluster has accepted a key.
     pub fn accept(&self, key: &PublicKey) {
-        let Used { accepted, .. } = &mut *self.used();
+        let UsageState { accepted, .. } = &mut *self.lock_state();
         if accepted.contains_key(key) {
             return;
         }
@@ -187,13 +187,13 @@ impl Usage {
             accepted.retain(|_, buckets| buckets.iter().any(|bucket| bucket.0 > now));
         }
         if accepted.len() < KEYS_MAX {
-            accepted.insert(key.clone(), [Bucket::empty(); 2]);
+            accepted.insert(key.clone(), [TokenBucket::empty(); 2]);
         }
     }
 
     /// Records that the cluster has rejected a key sent from this address.
     pub fn refuse(&self, key: &PublicKey, from: IpAddr) {
-        let Used { accepted, refused, .. } = &mut *self.used();
+        let UsageState { accepted, refused, .. } = &mut *self.lock_state();
         accepted.remove(key);
         if refused.len() >= KEYS_MAX {
             let now = Instant::now();
@@ -201,7 +201,7 @@ impl Usage {
         }
         if refused.len() < KEYS_MAX || refused.contains_key(&from) {
             // Concurrent lookups may exceed the bucket's capacity.
-            let _ = refused.entry(from).or_insert_with(Bucket::empty).take(REFUSAL_COST);
+            let _ = refused.entry(from).or_insert_with(TokenBucket::empty).take(REJECTION_COST);
         }
     }
 }
@@ -224,7 +224,7 @@ mod tests {
         let refused = usage.count(&key, Share::Reads, OFFICE).expect_err("too many");
         assert_eq!(refused.status().as_u16(), 429);
         usage.count(&key, Share::Writes, OFFICE).expect("a share of its own");
-        tokio::time::advance(COST).await;
+        tokio::time::advance(REQUEST_COST).await;
         usage.count(&key, Share::Reads, OFFICE).expect("a moment later");
     }
 
@@ -261,7 +261,7 @@ mod tests {
         usage.count(&good, Share::Writes, OFFICE).expect("a colleague who has signed in");
         let elsewhere = IpAddr::V4(Ipv4Addr::new(10, 0, 0, 6));
         usage.count(&made_up(0), Share::Writes, elsewhere).expect("from another address");
-        tokio::time::advance(REFUSAL_COST).await;
+        tokio::time::advance(REJECTION_COST).await;
         usage.count(&made_up(0), Share::Writes, OFFICE).expect("a moment later");
     }
 

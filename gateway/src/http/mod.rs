@@ -72,12 +72,12 @@ pub use self::config::{HttpConfig, TlsFiles};
 use self::limits::{Share, Usage};
 use self::nodes::Nodes;
 pub use self::openapi::openapi;
-use self::pages::Files;
+use self::pages::StaticFiles;
 use self::permits::{Permit, Permits};
 pub use self::routes::{Parameter, ROUTES, Route};
-use self::seat::Desks;
 pub use self::seat::Pages;
-pub(crate) use self::seat::WrittenPages;
+pub(crate) use self::seat::RawPagesConfig;
+use self::seat::WorkspaceSessions;
 use self::tls::Certificates;
 use self::write_timeout::WriteTimeout;
 use crate::crm::Crm;
@@ -111,24 +111,24 @@ struct Server {
     sign_ins: Arc<Semaphore>,
     renewals: Arc<Semaphore>,
     newcomers: Arc<Semaphore>,
-    desks: Arc<Desks>,
+    desks: Arc<WorkspaceSessions>,
     crm: Arc<Crm>,
     numbers: NumberPlan,
     /// `None` for plain HTTP.
     certificates: Option<Certificates>,
     /// `None` if the web app is disabled.
-    pages: Option<(Pages, Files)>,
+    pages: Option<(Pages, StaticFiles)>,
     explain: Explain,
 }
 
 /// The remote peer of a connection.
-struct Guest {
+struct RemotePeer {
     address: IpAddr,
     /// Counts the connection against its address until it has authenticated.
     stranger: Mutex<Option<Permit<IpAddr>>>,
 }
 
-impl Guest {
+impl RemotePeer {
     fn network(&self) -> IpAddr {
         network(self.address)
     }
@@ -224,7 +224,7 @@ impl HttpServer {
                     continue;
                 }
             };
-            let guest = Guest { address: from.ip().to_canonical(), stranger };
+            let guest = RemotePeer { address: from.ip().to_canonical(), stranger };
             let server = server.clone();
             tasks.spawn(async move {
                 let _permit = permit;
@@ -248,34 +248,37 @@ impl Server {
             nodes,
             usage: Usage::default(),
             connections: at_once(limits::CONNECTIONS_MAX),
-            strangers: Permits::new(limits::STRANGERS_PER_ADDRESS_MAX, limits::STRANGERS_MAX),
+            strangers: Permits::new(
+                limits::UNAUTHENTICATED_PER_ADDRESS_MAX,
+                limits::UNAUTHENTICATED_MAX,
+            ),
             streams: Permits::new(limits::STREAMS_PER_KEY_MAX, limits::STREAMS_MAX),
-            seats: Permits::new(limits::PAGES_PER_SESSION_MAX, limits::PAGES_MAX),
+            seats: Permits::new(limits::WORKSPACES_PER_SESSION_MAX, limits::WORKSPACES_MAX),
             reads: at_once(limits::READS_MAX),
             reports: at_once(limits::REPORTS_MAX),
             sign_ins: at_once(limits::SIGN_INS_MAX),
             renewals: at_once(limits::RENEWALS_MAX),
-            newcomers: at_once(limits::NEWCOMERS_MAX),
+            newcomers: at_once(limits::SESSION_LOOKUPS_MAX),
             desks: Arc::default(),
             crm: Arc::new(Crm::new(lookup_secret, numbers.clone())),
             numbers,
             certificates,
             pages: pages.map(|pages| {
-                let files = Files::new(&pages);
+                let files = StaticFiles::new(&pages);
                 (pages, files)
             }),
             explain,
         }
     }
 
-    async fn serve(&self, stream: TcpStream, guest: &Guest) {
+    async fn serve(&self, stream: TcpStream, guest: &RemotePeer) {
         // A failure only adds latency.
         let _ = stream.set_nodelay(true);
         // A failure only delays the detection of a dead peer.
         #[cfg(target_os = "linux")]
         let _ = rustix::net::sockopt::set_tcp_user_timeout(
             &stream,
-            limits::CONFIRM_TIMEOUT.as_millis() as u32,
+            limits::TCP_ACK_TIMEOUT.as_millis() as u32,
         );
         let stream = WriteTimeout::new(stream, limits::WRITE_TIMEOUT);
         let Some(certificates) = &self.certificates else {
@@ -289,7 +292,7 @@ impl Server {
         }
     }
 
-    async fn converse(&self, stream: impl AsyncRead + AsyncWrite + Unpin, guest: &Guest) {
+    async fn converse(&self, stream: impl AsyncRead + AsyncWrite + Unpin, guest: &RemotePeer) {
         let service = service_fn(|request: Request<Incoming>| async {
             Ok::<_, Infallible>(self.answer(request, guest).await)
         });

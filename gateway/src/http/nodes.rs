@@ -16,18 +16,18 @@ use tokio::sync::watch;
 use super::limits::Share;
 use super::problem::Problem;
 use crate::error::GatewayError;
-use crate::island::way_to;
-use crate::nodes::{CALL, Cluster, Node, Outages, ask, connect, find};
+use crate::island::connection_params;
+use crate::nodes::{CALL_TIMEOUT, Cluster, Node, Outages, ask, connect, find};
 
 /// Polling interval for the cluster's nodes and sites, the same as a wallboard's.
-const LOOK_EVERY: Duration = Duration::from_secs(2);
+const POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// The feature level that introduces API keys. An older node would ignore the key and respond with
 /// the gateway's own privileges. Once this level is active, such a node stops and can neither start
 /// nor join.
 const RULES_OF_KEYS: u32 = 3;
 /// Timeout for users' calls to an island. Its node is close, and stops responding once the island
 /// has ended.
-const ISLAND_CALL: Duration = Duration::from_secs(3);
+const ISLAND_CALL_TIMEOUT: Duration = Duration::from_secs(3);
 /// Maximum agent sessions per connection. Nodes accept 256 calls on each, and a session that is
 /// moving uses two.
 const SESSIONS_PER_LANE_MAX: usize = 240;
@@ -60,8 +60,8 @@ struct Connections {
 impl Connections {
     fn new(identity: &Identity, nodes: Vec<Node>, reads: Client) -> Result<Self, ClientError> {
         let addresses: Vec<_> = reads.nodes().map(|(address, _)| address.to_owned()).collect();
-        let work = Client::new(identity, &addresses, CALL)?;
-        let events = Client::new(identity, &addresses, CALL)?;
+        let work = Client::new(identity, &addresses, CALL_TIMEOUT)?;
+        let events = Client::new(identity, &addresses, CALL_TIMEOUT)?;
         Ok(Self { nodes, reads, work, events })
     }
 
@@ -88,7 +88,7 @@ pub(super) struct Lane {
 
 impl Lane {
     /// Returns whether both lanes lead to the same nodes.
-    pub fn has_nodes_of(&self, other: &Self) -> bool {
+    pub fn has_same_nodes(&self, other: &Self) -> bool {
         let addresses = |lane: &Self| {
             lane.endpoints.iter().map(|node| node.address.clone()).collect::<BTreeSet<_>>()
         };
@@ -167,7 +167,7 @@ impl Nodes {
     }
 
     /// Like `client`, for web app users, who are routed to the island if there is one.
-    pub fn client_of_people(&self, share: Share) -> Client {
+    pub fn client_for_users(&self, share: Share) -> Client {
         let side = self.side.borrow().clone();
         // Poisoning is harmless: the value is replaced as a whole.
         let mut island = self.island.lock().unwrap_or_else(PoisonError::into_inner);
@@ -185,11 +185,11 @@ impl Nodes {
         if *side == Side::Cluster {
             return None;
         }
-        let (identity, nodes) = way_to(side, &self.identity, &[]);
+        let (identity, nodes) = connection_params(side, &self.identity, &[]);
         let connections = connect(&identity, &self.site, nodes.clone())
             .and_then(|(reads, _)| Connections::new(&identity, nodes, reads))
             .inspect_err(|error| tracing::error!(%error, "people cannot work on the island"));
-        Some(connections.ok()?.within(ISLAND_CALL))
+        Some(connections.ok()?.within(ISLAND_CALL_TIMEOUT))
     }
 
     /// Returns whether this site is in island mode.
@@ -222,7 +222,7 @@ impl Nodes {
         }
         // Read while holding the lock, since `learn` clears the lanes when the nodes change.
         let nodes = self.connections.read().unwrap_or_else(PoisonError::into_inner).nodes.clone();
-        let (identity, nodes) = way_to(&side, &self.identity, &nodes);
+        let (identity, nodes) = connection_params(&side, &self.identity, &nodes);
         let (_, endpoints) = connect(&identity, &self.site, nodes)?;
         let lane = Arc::new(Lane { endpoints, placement: self.placement.clone(), side });
         lanes.push(Arc::downgrade(&lane));
@@ -264,7 +264,7 @@ impl Nodes {
     /// # Errors
     ///
     /// Fails if the feature level is too low, or no node has responded yet.
-    pub fn look_at_keys(&self) -> Result<(), Problem> {
+    pub fn check_keys_enforced(&self) -> Result<(), Problem> {
         match self.version.load(Ordering::Relaxed) {
             0 => Err(Problem::unavailable()),
             now if now < RULES_OF_KEYS => {
@@ -293,7 +293,7 @@ impl Nodes {
     /// Keeps the lists of nodes and outages up to date. Never returns.
     pub async fn follow(&self) {
         loop {
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
             // If the request fails, keep the known state.
             let Ok(mut cluster) = ask(&self.client(Share::Reads)).await else { continue };
             if let Some(outages) = cluster.outages.take() {
@@ -304,7 +304,7 @@ impl Nodes {
                 });
             }
             let version = cluster.version;
-            match self.learn(cluster) {
+            match self.update_nodes(cluster) {
                 // Set this after updating the nodes, since a removed node may run any software
                 // version.
                 Ok(()) => {
@@ -316,7 +316,7 @@ impl Nodes {
     }
 
     /// Updates the connections to the cluster's current nodes.
-    fn learn(&self, cluster: Cluster) -> Result<(), ClientError> {
+    fn update_nodes(&self, cluster: Cluster) -> Result<(), ClientError> {
         let known = self.connections.read().unwrap_or_else(PoisonError::into_inner).nodes.clone();
         let now: BTreeSet<_> = cluster.nodes.iter().collect();
         // Compare sites too, since they are unknown if no node responded at start-up.

@@ -14,7 +14,7 @@ use super::routes::{Asks, Does, Route};
 /// The serialised document, with the line breaks of doc comments removed from descriptions.
 static DOCUMENT: LazyLock<String> = LazyLock::new(|| document().to_string().replace(r"\n", " "));
 
-const ABOUT: &str = "One contact centre over many cities. Repeat a request whose answer is missing, or has the status 503 or 504, \
+const API_DESCRIPTION: &str = "One contact centre over many cities. Repeat a request whose answer is missing, or has the status 503 or 504, \
                      as it was: nothing is done twice. That holds until five minutes after the contact is closed, or until 100,000 \
                      more have been. Later, or with a renewed key, a repeated `POST` puts the contact in again, and so does a late \
                      `PUT`: job queues that repeat for hours use `PUT` with their own id, and look with `GET` first.";
@@ -49,7 +49,7 @@ fn document() -> Value {
     schemas.append(&mut answered.take_definitions(false));
     json!({
         "openapi": "3.1.0",
-        "info": { "title": "Quorumcall", "version": "1", "description": ABOUT },
+        "info": { "title": "Quorumcall", "version": "1", "description": API_DESCRIPTION },
         "servers": [{ "url": "/" }],
         "security": [{ "key": [] }, { "session": [] }],
         "paths": paths,

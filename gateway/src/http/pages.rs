@@ -18,7 +18,7 @@ use super::seat::Pages;
 pub(super) const FILES: &[(&str, &[u8])] = include!(concat!(env!("OUT_DIR"), "/files.rs"));
 
 /// Returns a file's content type.
-fn kind(path: &str) -> &'static str {
+fn content_type(path: &str) -> &'static str {
     match path.rsplit_once('.') {
         Some((_, "css")) => "text/css; charset=utf-8",
         Some((_, "ftl")) => "text/plain; charset=utf-8",
@@ -37,7 +37,7 @@ fn text(compressed: &[u8]) -> Vec<u8> {
 }
 
 /// Returns whether the client accepts gzip (RFC 9110, section 12.5.3).
-fn takes_gzip(headers: &HeaderMap) -> bool {
+fn accepts_gzip(headers: &HeaderMap) -> bool {
     let taken = headers.get(ACCEPT_ENCODING).and_then(|taken| taken.to_str().ok());
     taken.unwrap_or_default().split(',').any(|one| {
         let (name, weight) = one.split_once(';').unwrap_or((one, ""));
@@ -49,10 +49,10 @@ fn takes_gzip(headers: &HeaderMap) -> bool {
 /// The path of the agent workspace, which shows screen pops in a frame or a window.
 const AGENTS: &str = "/";
 /// The header that isolates a page from other sites' windows, whichever opened the other.
-const OPENER: &str = "cross-origin-opener-policy";
+const OPENER_POLICY: &str = "cross-origin-opener-policy";
 
 /// The static file server.
-pub(super) struct Files {
+pub(super) struct StaticFiles {
     /// The web app's content security policy.
     content: String,
     /// Other headers sent with every file.
@@ -61,7 +61,7 @@ pub(super) struct Files {
     files: HashMap<&'static str, (&'static [u8], HeaderValue)>,
 }
 
-impl Files {
+impl StaticFiles {
     pub fn new(pages: &Pages) -> Self {
         let mut rules = HeaderMap::new();
         let others: String =
@@ -74,7 +74,7 @@ impl Files {
         rules.insert(CACHE_CONTROL, HeaderValue::from_static("no-cache"));
         rules.insert(VARY, HeaderValue::from_static("accept-encoding"));
         rules.insert(REFERRER_POLICY, HeaderValue::from_static("no-referrer"));
-        rules.insert(OPENER, HeaderValue::from_static("same-origin"));
+        rules.insert(OPENER_POLICY, HeaderValue::from_static("same-origin"));
         let devices = HeaderName::from_static("permissions-policy");
         let none = HeaderValue::from_static("camera=(), geolocation=(), microphone=()");
         rules.insert(devices, none);
@@ -106,11 +106,11 @@ impl Files {
             let mut known = known.as_bytes().split(|b| *b == b',').map(<[u8]>::trim_ascii);
             known.any(|known| known == version.as_bytes())
         });
-        let is_compressed = !is_known && takes_gzip(headers);
+        let is_compressed = !is_known && accepts_gzip(headers);
         let mut response = match (is_known, is_compressed) {
-            (true, _) => answer(StatusCode::NOT_MODIFIED, kind(path), whole("")),
-            (false, true) => answer(StatusCode::OK, kind(path), whole(*file)),
-            (false, false) => answer(StatusCode::OK, kind(path), whole(text(file))),
+            (true, _) => answer(StatusCode::NOT_MODIFIED, content_type(path), whole("")),
+            (false, true) => answer(StatusCode::OK, content_type(path), whole(*file)),
+            (false, false) => answer(StatusCode::OK, content_type(path), whole(text(file))),
         };
         let headers = response.headers_mut();
         if is_compressed {
@@ -126,7 +126,7 @@ impl Files {
         }
         if path == AGENTS {
             // The workspace keeps using the window that it opened for the CRM.
-            headers.insert(OPENER, HeaderValue::from_static("same-origin-allow-popups"));
+            headers.insert(OPENER_POLICY, HeaderValue::from_static("same-origin-allow-popups"));
         }
         Some(response)
     }
@@ -175,7 +175,7 @@ mod tests {
 
     #[tokio::test]
     async fn files_are_compressed_if_client_accepts_gzip() {
-        let files = Files::new(&Pages::of("https://kyiv.desk.example", &[]).expect("good"));
+        let files = StaticFiles::new(&Pages::of("https://kyiv.desk.example", &[]).expect("good"));
         let (text, size) = file("/pages/agent.js");
         for (taken, is_compressed) in [
             ("gzip, deflate, br, zstd", true),
@@ -198,7 +198,7 @@ mod tests {
     #[test]
     fn files_are_cacheable_and_csp_blocks_other_origins() {
         let pages = Pages::of("https://kyiv.desk.example", &["https://lviv.desk.example"]);
-        let files = Files::new(&pages.expect("good"));
+        let files = StaticFiles::new(&pages.expect("good"));
         let answer = |path, headers: &HeaderMap| files.answer(path, headers, String::new);
         let first = answer("/", &HeaderMap::new()).expect("a page");
         assert_eq!(first.status(), StatusCode::OK);
@@ -221,7 +221,7 @@ mod tests {
 
     #[test]
     fn pages_have_cross_site_protection_headers() {
-        let files = Files::new(&Pages::of("https://kyiv.desk.example", &[]).expect("good"));
+        let files = StaticFiles::new(&Pages::of("https://kyiv.desk.example", &[]).expect("good"));
         let page = files.answer("/floor", &HeaderMap::new(), String::new).expect("a page");
         for (name, value) in [
             ("cross-origin-opener-policy", "same-origin"),
@@ -244,7 +244,7 @@ mod tests {
 
     #[test]
     fn workspace_may_frame_only_configured_origins() {
-        let files = Files::new(&Pages::of("https://kyiv.desk.example", &[]).expect("good"));
+        let files = StaticFiles::new(&Pages::of("https://kyiv.desk.example", &[]).expect("good"));
         let answer = |path, framed: &str| {
             let answer = files.answer(path, &HeaderMap::new(), || framed.to_owned());
             let headers = answer.expect("a page").headers().clone();

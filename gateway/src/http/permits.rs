@@ -15,7 +15,7 @@ pub(super) struct Permits<K: Eq + Hash> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Full {
     /// The per-holder limit.
-    Each,
+    PerHolder,
     All,
 }
 
@@ -35,7 +35,7 @@ impl<K: Clone + Eq + Hash> Permits<K> {
             return Err(Full::All);
         }
         if taken.get(holder).is_some_and(|taken| *taken >= self.each_max) {
-            return Err(Full::Each);
+            return Err(Full::PerHolder);
         }
         *taken.entry(holder.clone()).or_default() += 1;
         Ok(Permit { permits: self.clone(), holder: holder.clone() })
@@ -75,7 +75,7 @@ mod tests {
         let permits = Permits::new(2, 3);
         let first = permits.take(&"a").expect("room");
         let _second = permits.take(&"a").expect("room");
-        assert_eq!(permits.take(&"a").err(), Some(Full::Each));
+        assert_eq!(permits.take(&"a").err(), Some(Full::PerHolder));
         let third = permits.take(&"b").expect("room for others");
         assert_eq!(permits.take(&"c").err(), Some(Full::All));
         drop(first);

@@ -13,7 +13,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use tonic::Code;
 
-use super::answer::{Body, json_of};
+use super::answer::{Body, json_with_status};
 
 /// Longer details are not translated: they echo client input and would be slow to match.
 const TRANSLATED_BYTES_MAX: usize = 400;
@@ -71,7 +71,7 @@ impl Problem {
     }
 
     /// Converts the error of a removal, mapping an unknown object to 404.
-    pub fn of_removal(error: ClientError) -> Self {
+    pub fn for_removal_error(error: ClientError) -> Self {
         match error {
             ClientError::Refused { code, message } if code == "unknown" => Self::not_found(message),
             error => error.into(),
@@ -133,7 +133,7 @@ impl Problem {
 
     /// Returns whether this problem shows the request's key to be valid or invalid, or `None` if it
     /// shows neither.
-    pub fn is_key_good(&self) -> Option<bool> {
+    pub fn key_validity(&self) -> Option<bool> {
         match self.status {
             StatusCode::UNAUTHORIZED => Some(false),
             // Nodes return these only after authenticating the key.
@@ -161,7 +161,7 @@ impl Problem {
         let page = format!("/v1/errors/{code}");
         let values = refusal.map(|refused| refused.values).unwrap_or_default();
         let told = Told { page, status: status.as_u16(), code, detail, values };
-        let mut response = json_of(status, &told);
+        let mut response = json_with_status(status, &told);
         let headers = response.headers_mut();
         headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/problem+json"));
         if let Some(seconds) = retry_after {

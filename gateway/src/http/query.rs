@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::str::FromStr;
 
 use super::problem::Problem;
-use super::routes::{Parameter, decoded};
+use super::routes::{Parameter, percent_decode};
 
 /// The query parameters of a request.
 pub(super) struct Query(BTreeMap<String, String>);
@@ -15,8 +15,8 @@ impl Query {
         let mut parameters = BTreeMap::new();
         for pair in query.unwrap_or_default().split('&').filter(|pair| !pair.is_empty()) {
             let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
-            let name = decoded(&name.replace('+', " "))?;
-            let value = decoded(&value.replace('+', " "))?;
+            let name = percent_decode(&name.replace('+', " "))?;
+            let value = percent_decode(&value.replace('+', " "))?;
             if !known.iter().any(|known| known.name == name) {
                 return Err(Problem::bad_request(format!(
                     "the parameter {name:?} is unknown here"

@@ -12,9 +12,9 @@ use tokio::time::Instant;
 use super::limits;
 
 /// The chunk size. Hyper polls the next chunk when the previous one is nearly sent.
-const PART_BYTES: usize = 64 << 10;
+const CHUNK_BYTES: usize = 64 << 10;
 /// Responses up to this size need no permit.
-const LITTLE_BYTES: usize = 1 << 20;
+const SMALL_BODY_BYTES_MAX: usize = 1 << 20;
 
 pub(super) struct ReportBody {
     rest: Bytes,
@@ -25,8 +25,8 @@ pub(super) struct ReportBody {
 
 impl ReportBody {
     pub fn new(report: Bytes, permit: OwnedSemaphorePermit) -> Self {
-        let permit = Some(permit).filter(|_| report.len() > LITTLE_BYTES);
-        Self { rest: report, permit, until: Instant::now() + limits::REPORT_SENT_WITHIN }
+        let permit = Some(permit).filter(|_| report.len() > SMALL_BODY_BYTES_MAX);
+        Self { rest: report, permit, until: Instant::now() + limits::REPORT_DOWNLOAD_TIMEOUT }
     }
 }
 
@@ -42,9 +42,9 @@ impl Body for ReportBody {
         if self.rest.is_empty() || Instant::now() >= self.until {
             return Poll::Ready(None);
         }
-        let length = self.rest.len().min(PART_BYTES);
+        let length = self.rest.len().min(CHUNK_BYTES);
         let part = self.rest.split_to(length);
-        if self.rest.len() <= LITTLE_BYTES {
+        if self.rest.len() <= SMALL_BODY_BYTES_MAX {
             drop(self.permit.take());
         }
         Poll::Ready(Some(Ok(Frame::data(part))))
@@ -76,18 +76,18 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn slow_reader_holds_report_permit_only_until_deadline() {
         let permits = Arc::new(Semaphore::new(1));
-        let report = Bytes::from(vec![b' '; 2 * LITTLE_BYTES]);
+        let report = Bytes::from(vec![b' '; 2 * SMALL_BODY_BYTES_MAX]);
         let mut slow = ReportBody::new(report.clone(), permit(&permits));
         assert_eq!(slow.size_hint().exact(), Some(report.len() as u64));
         assert!(slow.frame().await.is_some());
         assert_eq!(permits.available_permits(), 0, "the rest takes memory");
-        advance(limits::REPORT_SENT_WITHIN).await;
+        advance(limits::REPORT_DOWNLOAD_TIMEOUT).await;
         assert!(slow.frame().await.is_none() && !slow.is_end_stream(), "it is cut off");
         drop(slow);
 
         let quick = ReportBody::new(report.clone(), permit(&permits));
         assert_eq!(quick.collect().await.expect("all of it").to_bytes(), report);
-        let _small = ReportBody::new(report.slice(..LITTLE_BYTES), permit(&permits));
+        let _small = ReportBody::new(report.slice(..SMALL_BODY_BYTES_MAX), permit(&permits));
         assert_eq!(permits.available_permits(), 1);
     }
 }

@@ -27,13 +27,17 @@ use super::report_body::ReportBody;
 use super::routes::{Asks, Does, Route, find};
 use super::visit::Visit;
 use super::webhooks::NewWebhook;
-use super::{Guest, Server, feed, openapi, seat};
+use super::{RemotePeer, Server, feed, openapi, seat};
 
 impl Server {
-    pub(super) async fn answer(&self, request: Request<Incoming>, guest: &Guest) -> Response<Body> {
+    pub(super) async fn answer(
+        &self,
+        request: Request<Incoming>,
+        guest: &RemotePeer,
+    ) -> Response<Body> {
         let origin = request.headers().get(ORIGIN).cloned();
         let language = language_of(request.headers());
-        let answer = self.carry_out(request, guest).await;
+        let answer = self.handle_request(request, guest).await;
         let mut response = answer.unwrap_or_else(|problem| problem.within(language).response());
         if let Some((pages, _)) = &self.pages {
             pages.share(origin.as_ref(), response.headers_mut());
@@ -41,10 +45,10 @@ impl Server {
         response
     }
 
-    async fn carry_out(
+    async fn handle_request(
         &self,
         request: Request<Incoming>,
-        guest: &Guest,
+        guest: &RemotePeer,
     ) -> Result<Response<Body>, Problem> {
         let (mut head, body) = request.into_parts();
         let path = head.uri.path();
@@ -53,7 +57,7 @@ impl Server {
                 Method::GET | Method::HEAD => files.answer(path, &head.headers, || {
                     let framed = self.crm.framed().into_iter();
                     let safe: Vec<_> =
-                        framed.filter(|server| !pages.gives_session_to(server)).collect();
+                        framed.filter(|server| !pages.is_in_cookie_scope(server)).collect();
                     safe.join(" ")
                 }),
                 Method::OPTIONS => pages.preflight(head.headers.get(ORIGIN)),
@@ -69,40 +73,40 @@ impl Server {
             head.method = Method::GET;
         }
         let (what, key) = match (route.does, &self.pages) {
-            (Does::Describe, _) => {
+            (Does::OpenApi, _) => {
                 return Ok(answer(StatusCode::OK, "application/json", whole(openapi())));
             }
             (Does::Explain, _) => return self.page(&name),
             (Does::Sits(what), Some((pages, _))) => {
-                if !what.is_on_the_way() {
+                if !what.is_oidc_navigation() {
                     pages.check(&head.method, &head.headers)?;
                 }
-                self.nodes.look_at_keys()?;
-                return self.sit(pages, (route, what), &head, body, guest).await;
+                self.nodes.check_keys_enforced()?;
+                return self.serve_web_app(pages, (route, what), &head, body, guest).await;
             }
-            (Does::Shows(what), Some((pages, _))) => {
+            (Does::Wallboard(what), Some((pages, _))) => {
                 pages.check(&head.method, &head.headers)?;
                 let viewer = seat::cookie::viewer(pages, &head.headers);
                 (what, viewer.ok_or_else(Problem::not_signed_in)?)
             }
-            (Does::Sits(_) | Does::Shows(_), None) => {
+            (Does::Sits(_) | Does::Wallboard(_), None) => {
                 return Err(Problem::not_found("this gateway has no pages"));
             }
             (Does::Asks(what), _) => (what, self.bearer(route, &head)?),
         };
-        self.nodes.look_at_keys()?;
+        self.nodes.check_keys_enforced()?;
         let public = key.public();
         let _newcomer = self.admit(&public, route.share(), guest).await?;
         let query = Query::parse(head.uri.query(), route.parameters)?;
         let key = key.used_from(guest.address);
-        let asks_cluster = !public.is_session() || route.is_about_past();
+        let asks_cluster = !public.is_session() || route.is_historical();
         let client = match asks_cluster {
             true => self.nodes.client(route.share()),
-            false => self.nodes.client_of_people(route.share()),
+            false => self.nodes.client_for_users(route.share()),
         };
         let visit = Visit { client, key };
-        let answer = self.ask(what, &name, &head, query, body, visit).await;
-        let answer = answer.map_err(|problem| match problem.is_key_good() {
+        let answer = self.dispatch_to_cluster(what, &name, &head, query, body, visit).await;
+        let answer = answer.map_err(|problem| match problem.key_validity() {
             // The cluster does not know the sessions created since this site was partitioned.
             Some(false) if public.is_session() && asks_cluster && self.nodes.is_island() => {
                 Problem::unavailable()
@@ -125,14 +129,14 @@ impl Server {
             }
             _ => None,
         };
-        let bearer = match signed_in.filter(|_| route.takes_sessions()) {
+        let bearer = match signed_in.filter(|_| route.accepts_sessions()) {
             Some((pages, session)) => {
                 pages.check(&head.method, &head.headers)?;
                 Bearer::Person(session)
             }
             None => Bearer::Program(key(&head.headers)?),
         };
-        if route.is_for_people() && matches!(bearer, Bearer::Program(_)) {
+        if route.requires_session() && matches!(bearer, Bearer::Program(_)) {
             let why = "keys of programs cannot do this: it is for people who have signed in";
             return Err(Problem::new(StatusCode::FORBIDDEN, "not-permitted", why));
         }
@@ -145,14 +149,14 @@ impl Server {
         &self,
         key: &PublicKey,
         share: Share,
-        guest: &Guest,
+        guest: &RemotePeer,
     ) -> Result<Option<OwnedSemaphorePermit>, Problem> {
         self.usage.count(key, share, guest.network())?;
         if !key.is_session() || self.usage.knows(key) {
             return Ok(None);
         }
         let why = "many people come from another gateway at this moment: try again";
-        turn(&self.newcomers, limits::NEWCOMER_WAIT, why).await.map(Some)
+        turn(&self.newcomers, limits::SESSION_LOOKUP_WAIT, why).await.map(Some)
     }
 
     /// Records whether a response shows the key or session to be valid.
@@ -160,9 +164,9 @@ impl Server {
         &self,
         key: &PublicKey,
         answer: &Result<Response<Body>, Problem>,
-        guest: &Guest,
+        guest: &RemotePeer,
     ) {
-        match answer.as_ref().map_or_else(Problem::is_key_good, |_| Some(true)) {
+        match answer.as_ref().map_or_else(Problem::key_validity, |_| Some(true)) {
             Some(true) => {
                 self.usage.accept(key);
                 guest.accept();
@@ -173,7 +177,7 @@ impl Server {
     }
 
     /// Dispatches a request to the cluster on behalf of the key's or session's owner.
-    async fn ask(
+    async fn dispatch_to_cluster(
         &self,
         what: Asks,
         name: &str,
@@ -225,7 +229,7 @@ impl Server {
                 Ok(Response::from_parts(head, body.boxed_unsync()))
             }
             Asks::ListClosedContacts => visit.list_closed_contacts(query).await,
-            Asks::GetCurves => visit.get_curves(&query).await,
+            Asks::GetTimeSeries => visit.get_time_series(&query).await,
             Asks::ListWebhooks => visit.list_webhooks().await,
             Asks::GetWebhook => visit.get_webhook(name).await,
             Asks::PutWebhook => {
@@ -240,7 +244,7 @@ impl Server {
                 let wanted = Wanted::parse(last, query.text("about"))?;
                 let permit = self.streams.take(&visit.key.public()).map_err(|full| {
                     let why = match full {
-                        Full::Each => "this key has 8 event streams open: close one",
+                        Full::PerHolder => "this key has 8 event streams open: close one",
                         Full::All => "this gateway has no more event streams: ask another one",
                     };
                     Problem::too_many(why, Duration::from_secs(1))

@@ -29,7 +29,7 @@ pub struct Route {
     pub parameters: &'static [Parameter],
     pub(super) does: Does,
     /// The route's OpenAPI description. The web app's own routes are not documented.
-    pub(super) words: Words,
+    pub(super) words: RouteDocs,
     /// The schema of the request body.
     pub(super) body: Option<SchemaOf>,
     /// The schema of the response body.
@@ -43,7 +43,7 @@ pub(super) type SchemaOf = fn(&mut SchemaGenerator) -> Schema;
 
 /// A route's OpenAPI operation id, summary and description, which names the required roles.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Words {
+pub(super) struct RouteDocs {
     pub id: &'static str,
     pub summary: &'static str,
     pub more: &'static str,
@@ -66,13 +66,13 @@ const fn text(name: &'static str, about: &'static str) -> Parameter {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Does {
     /// Serves the OpenAPI document.
-    Describe,
+    OpenApi,
     /// Serves an error's help page.
     Explain,
     /// Calls the cluster on behalf of a key's or session's owner.
     Asks(Asks),
     /// Like `Asks`, for the wallboard, which may authenticate with its own key.
-    Shows(Asks),
+    Wallboard(Asks),
     /// Serves a request of the web app.
     Sits(Sits),
 }
@@ -96,7 +96,7 @@ pub(super) enum Asks {
     GetSite,
     GetReport(ReportSubject),
     ListClosedContacts,
-    GetCurves,
+    GetTimeSeries,
     Supervises(Supervises),
     ListWebhooks,
     GetWebhook,
@@ -110,7 +110,7 @@ pub(super) enum Asks {
 pub(super) enum Supervises {
     SteerAgent,
     MoveAgent,
-    MoveAgentBack,
+    EndAgentMove,
     Overhear,
     MoveContact,
     RemoveContact,
@@ -125,11 +125,11 @@ pub(super) enum Sits {
     Welcome,
     /// Signs a wallboard in with an API key.
     Screen,
-    ListWays,
+    ListSignInMethods,
     /// Redirects the browser to the OpenID provider.
-    GoToProvider,
+    OidcRedirect,
     /// Handles the redirect back from the provider.
-    ComeBack,
+    OidcCallback,
     Renew,
     /// Redirects the browser to the provider's sign-out page.
     Leave,
@@ -142,8 +142,8 @@ pub(super) enum Sits {
 impl Sits {
     /// Returns whether this is a browser navigation to or from the provider, rather than a request
     /// by a script.
-    pub fn is_on_the_way(self) -> bool {
-        matches!(self, Self::GoToProvider | Self::ComeBack | Self::Leave)
+    pub fn is_oidc_navigation(self) -> bool {
+        matches!(self, Self::OidcRedirect | Self::OidcCallback | Self::Leave)
     }
 }
 
@@ -153,17 +153,17 @@ pub(super) enum Stays {
     GetPerson,
     Follow,
     Act,
-    GetCard,
+    GetScreenPop,
     GetReturned,
-    GetDay,
+    GetDailyStats,
     ListTargets,
-    ListChoices,
+    ListCodes,
     GetNames,
     GetPhone,
     GetCallbacks,
     /// Turns the current browser into a wallboard.
-    MakeScreen,
-    Foretell,
+    CreateWallboard,
+    Preview,
 }
 
 const fn route(
@@ -178,19 +178,24 @@ const fn route(
         calls,
         parameters: &[],
         does,
-        words: Words { id: "", summary: "", more: "" },
+        words: RouteDocs { id: "", summary: "", more: "" },
         body: None,
         answers: None,
         statuses: &[],
     }
 }
 
-const fn sits(method: &'static str, path: &'static str, calls: &'static str, what: Sits) -> Route {
+const fn web_app_route(
+    method: &'static str,
+    path: &'static str,
+    calls: &'static str,
+    what: Sits,
+) -> Route {
     route(method, path, Some(calls), Does::Sits(what))
 }
 
-const fn shows(path: &'static str, calls: &'static str, what: Asks) -> Route {
-    route("GET", path, Some(calls), Does::Shows(what))
+const fn wallboard_route(path: &'static str, calls: &'static str, what: Asks) -> Route {
+    route("GET", path, Some(calls), Does::Wallboard(what))
 }
 
 /// Creates an undocumented parameter that only the web app sends.
@@ -199,50 +204,57 @@ pub(super) const fn own(name: &'static str) -> Parameter {
 }
 
 /// The routes that only the web app uses.
-pub(super) const SEAT: &[Route] = &[
-    sits("POST", "/seat/sign-in", "SignIn/WithPassword", Sits::SignIn),
-    sits("POST", "/seat/welcome", "SignIn/WithInvitation", Sits::Welcome),
-    sits("POST", "/seat/key", "Reads/GetCluster", Sits::Screen),
-    sits("GET", "/seat/ways", "SignIn/GetProvider", Sits::ListWays),
-    sits("GET", "/seat/oidc", "SignIn/WithProvider", Sits::GoToProvider).with(&[own("to")]),
-    sits("GET", "/seat/oidc/back", "SignIn/WithProvider", Sits::ComeBack).with(&[
+pub(super) const WEB_APP_ROUTES: &[Route] = &[
+    web_app_route("POST", "/seat/sign-in", "SignIn/WithPassword", Sits::SignIn),
+    web_app_route("POST", "/seat/welcome", "SignIn/WithInvitation", Sits::Welcome),
+    web_app_route("POST", "/seat/key", "Reads/GetCluster", Sits::Screen),
+    web_app_route("GET", "/seat/ways", "SignIn/GetProvider", Sits::ListSignInMethods),
+    web_app_route("GET", "/seat/oidc", "SignIn/WithProvider", Sits::OidcRedirect)
+        .with(&[own("to")]),
+    web_app_route("GET", "/seat/oidc/back", "SignIn/WithProvider", Sits::OidcCallback).with(&[
         own("code"),
         own("state"),
         own("error"),
     ]),
-    sits("POST", "/seat/oidc/renew", "SignIn/WithProvider", Sits::Renew),
-    sits("GET", "/seat/oidc/leave", "SignIn/WithProvider", Sits::Leave),
-    sits("POST", "/seat/sign-out", "SignIn/SignOut", Sits::Stays(Stays::SignOut)),
-    sits("GET", "/seat/me", "SignIn/GetPerson", Sits::Stays(Stays::GetPerson)),
-    sits("GET", "/seat/events", "Desktop/Session", Sits::Stays(Stays::Follow))
+    web_app_route("POST", "/seat/oidc/renew", "SignIn/WithProvider", Sits::Renew),
+    web_app_route("GET", "/seat/oidc/leave", "SignIn/WithProvider", Sits::Leave),
+    web_app_route("POST", "/seat/sign-out", "SignIn/SignOut", Sits::Stays(Stays::SignOut)),
+    web_app_route("GET", "/seat/me", "SignIn/GetPerson", Sits::Stays(Stays::GetPerson)),
+    web_app_route("GET", "/seat/events", "Desktop/Session", Sits::Stays(Stays::Follow))
         .with(&[own("session")]),
-    sits("POST", "/seat/acts", "Desktop/Session", Sits::Stays(Stays::Act)),
-    sits("GET", "/seat/card", "Seat/GetCard", Sits::Stays(Stays::GetCard))
+    web_app_route("POST", "/seat/acts", "Desktop/Session", Sits::Stays(Stays::Act)),
+    web_app_route("GET", "/seat/card", "Seat/GetCard", Sits::Stays(Stays::GetScreenPop))
         .with(&[own("contact"), own("token")]),
-    sits("GET", "/seat/returned", "Seat/GetReturned", Sits::Stays(Stays::GetReturned))
+    web_app_route("GET", "/seat/returned", "Seat/GetReturned", Sits::Stays(Stays::GetReturned))
         .with(&[own("contact")]),
-    sits("GET", "/seat/day", "Seat/GetDay", Sits::Stays(Stays::GetDay)),
-    sits("GET", "/seat/targets", "Seat/ListTargets", Sits::Stays(Stays::ListTargets))
+    web_app_route("GET", "/seat/day", "Seat/GetDay", Sits::Stays(Stays::GetDailyStats)),
+    web_app_route("GET", "/seat/targets", "Seat/ListTargets", Sits::Stays(Stays::ListTargets))
         .with(&[own("filter")]),
-    sits("GET", "/seat/choices", "Reads/GetRules", Sits::Stays(Stays::ListChoices)),
-    sits("GET", "/seat/names", "Seat/GetNames", Sits::Stays(Stays::GetNames)).with(&[
+    web_app_route("GET", "/seat/choices", "Reads/GetRules", Sits::Stays(Stays::ListCodes)),
+    web_app_route("GET", "/seat/names", "Seat/GetNames", Sits::Stays(Stays::GetNames)).with(&[
         own("agents"),
         own("queues"),
         own("sites"),
     ]),
-    sits("GET", "/seat/phone", "SignIn/GetPerson", Sits::Stays(Stays::GetPhone)),
-    sits("GET", "/seat/callbacks", "SignIn/GetPerson", Sits::Stays(Stays::GetCallbacks))
+    web_app_route("GET", "/seat/phone", "SignIn/GetPerson", Sits::Stays(Stays::GetPhone)),
+    web_app_route("GET", "/seat/callbacks", "SignIn/GetPerson", Sits::Stays(Stays::GetCallbacks))
         .with(&[own("queue")]),
-    sits("POST", "/seat/screen", "Administration/SteerIdentity", Sits::Stays(Stays::MakeScreen)),
-    sits("POST", "/seat/forecast", "Reads/Preview", Sits::Stays(Stays::Foretell)),
+    web_app_route(
+        "POST",
+        "/seat/screen",
+        "Administration/SteerIdentity",
+        Sits::Stays(Stays::CreateWallboard),
+    ),
+    web_app_route("POST", "/seat/forecast", "Reads/Preview", Sits::Stays(Stays::Preview)),
     // The only routes that a key opens in a browser, whatever its owner's roles, since a wallboard
     // is publicly accessible.
-    sits("GET", "/wall/seat/me", "SignIn/GetPerson", Sits::Look),
-    shows("/wall/v1/queues", "Reads/ListQueues", Asks::ListQueues),
-    shows("/wall/v1/agents", "Reads/ListAgents", Asks::ListAgents)
+    web_app_route("GET", "/wall/seat/me", "SignIn/GetPerson", Sits::Look),
+    wallboard_route("/wall/v1/queues", "Reads/ListQueues", Asks::ListQueues),
+    wallboard_route("/wall/v1/agents", "Reads/ListAgents", Asks::ListAgents)
         .with(&[own("after"), own("limit")]),
-    shows("/wall/v1/sites", "Reads/GetCluster", Asks::ListSites),
-    shows("/wall/v1/curves", "History/GetScreen", Asks::GetCurves).with(&[own("hours")]),
+    wallboard_route("/wall/v1/sites", "Reads/GetCluster", Asks::ListSites),
+    wallboard_route("/wall/v1/curves", "History/GetScreen", Asks::GetTimeSeries)
+        .with(&[own("hours")]),
 ];
 
 impl Route {
@@ -252,7 +264,7 @@ impl Route {
 
     /// Adds the route's OpenAPI description.
     const fn says(self, id: &'static str, summary: &'static str, more: &'static str) -> Self {
-        Self { words: Words { id, summary, more }, ..self }
+        Self { words: RouteDocs { id, summary, more }, ..self }
     }
 
     const fn body<T: JsonSchema>(self) -> Self {
@@ -277,28 +289,28 @@ impl Route {
     }
 
     /// Returns whether the route reads historical data, of which an island has only its own part.
-    pub(super) fn is_about_past(&self) -> bool {
-        let (Does::Asks(what) | Does::Shows(what)) = self.does else { return false };
+    pub(super) fn is_historical(&self) -> bool {
+        let (Does::Asks(what) | Does::Wallboard(what)) = self.does else { return false };
         matches!(
             what,
             Asks::ListRecords
                 | Asks::ListAgentStates
                 | Asks::GetReport(_)
                 | Asks::ListClosedContacts
-                | Asks::GetCurves
+                | Asks::GetTimeSeries
         )
     }
 
     /// Returns whether the route requires a user session. Nodes reject API keys for it.
-    pub(super) fn is_for_people(&self) -> bool {
+    pub(super) fn requires_session(&self) -> bool {
         matches!(self.does, Does::Sits(_) | Does::Asks(Asks::Supervises(_)))
     }
 
     /// Returns whether the route accepts user sessions. Only API clients may create contacts.
-    pub(super) fn takes_sessions(&self) -> bool {
+    pub(super) fn accepts_sessions(&self) -> bool {
         let is_administration =
             matches!(self.does, Does::Asks(Asks::PutWebhook | Asks::DeleteWebhook));
-        self.method == "GET" || self.is_for_people() || is_administration
+        self.method == "GET" || self.requires_session() || is_administration
     }
 
     /// Returns the route's methods. HEAD is GET without the body (RFC 9110, section 9.3.2). The web
@@ -334,10 +346,10 @@ pub(super) fn find(
     path: &str,
     has_pages: bool,
 ) -> Result<(&'static Route, String), Problem> {
-    let all = ROUTES.iter().chain(SEAT.iter().filter(|_| has_pages));
+    let all = ROUTES.iter().chain(WEB_APP_ROUTES.iter().filter(|_| has_pages));
     let there: Vec<_> = all.filter_map(|route| Some((route, route.takes(path)?))).collect();
     match there.iter().find(|(route, _)| route.methods().contains(&method.as_str())) {
-        Some((route, name)) => Ok((*route, decoded(name)?)),
+        Some((route, name)) => Ok((*route, percent_decode(name)?)),
         None if there.is_empty() => {
             Err(Problem::not_found("no such path: /v1/openapi.json has all"))
         }
@@ -350,7 +362,7 @@ pub(super) fn find(
 }
 
 /// Percent-decodes a URL component.
-pub(super) fn decoded(part: &str) -> Result<String, Problem> {
+pub(super) fn percent_decode(part: &str) -> Result<String, Problem> {
     let text = percent_decode_str(part).decode_utf8();
     text.map(String::from).map_err(|_| Problem::bad_request("the URL is no UTF-8"))
 }

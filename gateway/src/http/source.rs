@@ -14,7 +14,7 @@ use tonic::transport::Channel;
 use super::nodes::Nodes;
 
 /// Timeout for one node to start a watch.
-const NODE_WITHIN: Duration = Duration::from_secs(3);
+const NODE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The parameters of a watch: the nodes, the caller and the event kinds.
 pub(super) struct Source {
@@ -26,7 +26,7 @@ pub(super) struct Source {
 
 /// The result of requesting a watch from each node.
 pub(super) enum Begun {
-    Stands(Box<Watch>),
+    Established(Box<Watch>),
     /// No node retains the events after the token. Holds the earliest cursor from which a node has
     /// all events, if one was reported.
     Gone(Option<api::Token>),
@@ -46,10 +46,10 @@ impl Source {
         let client = self.nodes.events();
         for (address, channel) in client.nodes_to_ask() {
             let asked = Instant::now();
-            let begun = timeout(NODE_WITHIN, self.ask(channel.clone(), after)).await;
+            let begun = timeout(NODE_TIMEOUT, self.request_watch(channel.clone(), after)).await;
             Client::note_call(address, asked.elapsed(), matches!(begun, Ok(Ok(_))));
             match begun {
-                Ok(Ok(Ok(watch))) => return Ok(Begun::Stands(Box::new(watch))),
+                Ok(Ok(Ok(watch))) => return Ok(Begun::Established(Box::new(watch))),
                 Ok(Ok(Err((WatchError::Compacted, first)))) => {
                     kept.get_or_insert_default().push(first);
                 }
@@ -75,7 +75,7 @@ impl Source {
         Ok(Begun::Gone(kept.min_by_key(|first| (is_old(first), first.index))))
     }
 
-    async fn ask(
+    async fn request_watch(
         &self,
         channel: Channel,
         after: Option<api::Token>,

@@ -92,7 +92,7 @@ pub(super) fn needed(reason: String) -> Result<Option<String>, Problem> {
 }
 
 /// Builds the command that moves an agent.
-pub(super) fn moving(
+pub(super) fn move_command(
     agent: String,
     queues: Grades,
     home_site: Option<String>,
@@ -117,7 +117,7 @@ impl Visit {
         match what {
             Supervises::SteerAgent => self.steer_agent(name, once, NewState::parse(body)?).await,
             Supervises::MoveAgent => self.move_agent(name, once, parse(body)?).await,
-            Supervises::MoveAgentBack => self.move_back(name, once, parse(body)?).await,
+            Supervises::EndAgentMove => self.end_agent_move(name, once, parse(body)?).await,
             Supervises::Overhear => self.overhear(name, once, parse(body)?).await,
             Supervises::MoveContact => self.move_contact(name, once, parse(body)?).await,
             Supervises::RemoveContact => self.remove_contact(name, once, parse(body)?).await,
@@ -129,12 +129,12 @@ impl Visit {
     async fn move_agent(&self, id: &str, once: &Once, to: Move) -> Result<Response<Body>, Problem> {
         let Move { queues, home_site, for_ms, revision, reason } = to;
         let reason = needed(reason)?;
-        let command = moving(id.to_owned(), queues, home_site, for_ms, Some(revision));
+        let command = move_command(id.to_owned(), queues, home_site, for_ms, Some(revision));
         self.change(once, reason, of_config(command)).await
     }
 
     /// Ends an agent's temporary move.
-    async fn move_back(
+    async fn end_agent_move(
         &self,
         id: &str,
         once: &Once,

@@ -15,7 +15,7 @@ use super::config::TlsFiles;
 
 /// The modification and status-change times of both files, in seconds and nanoseconds. The latter
 /// shows when a file has become readable.
-type Changed = [Option<[i64; 4]>; 2];
+type FileTimestamps = [Option<[i64; 4]>; 2];
 
 pub(super) struct Certificates {
     files: TlsFiles,
@@ -23,7 +23,7 @@ pub(super) struct Certificates {
 }
 
 struct Held {
-    changed: Changed,
+    changed: FileTimestamps,
     config: Arc<ServerConfig>,
 }
 
@@ -70,7 +70,7 @@ impl TlsFiles {
     }
 }
 
-fn changed(files: &TlsFiles) -> Changed {
+fn changed(files: &TlsFiles) -> FileTimestamps {
     let changed = |path: &Path| {
         let file = fs::metadata(path).ok()?;
         Some([file.mtime(), file.mtime_nsec(), file.ctime(), file.ctime_nsec()])

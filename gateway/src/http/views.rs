@@ -22,12 +22,12 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
 pub(super) use self::centre::{
-    Agent, Agents, Grade, Queue, Queues, ReasonKind, Site, Sites, WhenClosed, agent, alarms, queue,
-    reason, service_level, site, whole_agent,
+    Agent, Agents, Grade, Queue, Queues, ReasonKind, Site, Sites, WhenClosed, agent, agent_detail,
+    alarms, queue, reason, service_level, site,
 };
 pub(super) use self::contacts::{
-    Contact, Contacts, Offers, Record, Records, closed, closed_record, contact, later, never_null,
-    offer, record, whole_contact, whole_record, without_nulls,
+    Contact, Contacts, Offers, Record, Records, closed, closed_contact, contact, contact_detail,
+    later, never_null, offer, record, whole_record, without_nulls,
 };
 pub(super) use crate::contact::{attributes, channel, word};
 

@@ -30,11 +30,11 @@ const ADDRESSES_MAX: usize = 4;
 /// The maximum size of a response head, in bytes.
 const HEAD_BYTES_MAX: usize = 16 << 10;
 /// The maximum number of bytes drained from an ignored body to make the connection reusable.
-const IGNORED_BYTES_MAX: usize = 64 << 10;
+const DRAIN_BYTES_MAX: usize = 64 << 10;
 /// The timeout for draining an ignored body.
-const IGNORED_WITHIN: Duration = Duration::from_secs(1);
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(1);
 /// Paths of the system CA bundle on Debian, Red Hat, Alpine and macOS, and SUSE.
-const AUTHORITIES: [&str; 4] = [
+const CA_BUNDLE_PATHS: [&str; 4] = [
     "/etc/ssl/certs/ca-certificates.crt",
     "/etc/pki/tls/certs/ca-bundle.crt",
     "/etc/ssl/cert.pem",
@@ -76,7 +76,8 @@ impl Connection {
         private: &[IpAddr],
         tls: &Result<TlsConnector, rustls::Error>,
     ) -> Result<Self, NoAnswer> {
-        let found = addresses(server).await.map_err(|error| NoAnswer::NoAddress { error })?;
+        let found =
+            resolve_addresses(server).await.map_err(|error| NoAnswer::NoAddress { error })?;
         let mut allowed = Vec::new();
         let mut refused = None;
         for address in found {
@@ -95,13 +96,13 @@ impl Connection {
         let unreachable = |error| NoAnswer::Unreachable { error };
         let ((stream, address), _) = select_ok(tries).await.map_err(unreachable)?;
         let sender = match server.is_https {
-            false => speak(stream).await?,
+            false => http_handshake(stream).await?,
             true => {
                 let name = ServerName::try_from(server.host.clone());
                 let name = name.map_err(|_| NoAnswer::NoServer)?;
                 let tls =
                     tls.as_ref().map_err(|error| unreachable(io::Error::other(error.clone())))?;
-                speak(tls.connect(name, stream).await.map_err(unreachable)?).await?
+                http_handshake(tls.connect(name, stream).await.map_err(unreachable)?).await?
             }
         };
         let now = Instant::now();
@@ -136,9 +137,9 @@ impl Connection {
         let answer = self.sender.send_request(request).await.map_err(broken)?;
         let (status, body) = (answer.status(), answer.into_body());
         let Some(max) = post.answer_bytes_max else {
-            let rest = Limited::new(body, IGNORED_BYTES_MAX).collect();
+            let rest = Limited::new(body, DRAIN_BYTES_MAX).collect();
             // A longer body closes the connection.
-            let _ = timeout(IGNORED_WITHIN, rest).await;
+            let _ = timeout(DRAIN_TIMEOUT, rest).await;
             return Ok(Answer { status, body: Bytes::new() });
         };
         match Limited::new(body, max).collect().await {
@@ -149,7 +150,7 @@ impl Connection {
     }
 }
 
-async fn addresses(server: &Server) -> io::Result<Vec<IpAddr>> {
+async fn resolve_addresses(server: &Server) -> io::Result<Vec<IpAddr>> {
     let found = lookup_host((server.host.as_str(), server.port)).await?;
     Ok(found.map(|address| address.ip()).collect())
 }
@@ -161,7 +162,7 @@ async fn connect(address: IpAddr, port: u16) -> io::Result<(TcpStream, IpAddr)> 
     Ok((stream, address))
 }
 
-async fn speak(
+async fn http_handshake(
     stream: impl AsyncRead + AsyncWrite + Send + Unpin + 'static,
 ) -> Result<SendRequest<Full<Bytes>>, NoAnswer> {
     let opened = Builder::new().max_buf_size(HEAD_BYTES_MAX).handshake(TokioIo::new(stream)).await;
@@ -176,7 +177,7 @@ async fn speak(
 /// Loads the system's trusted CA certificates.
 pub(super) fn authorities() -> RootCertStore {
     let named = env::var_os("SSL_CERT_FILE").map(PathBuf::from);
-    let mut files = named.into_iter().chain(AUTHORITIES.map(PathBuf::from));
+    let mut files = named.into_iter().chain(CA_BUNDLE_PATHS.map(PathBuf::from));
     let found = files.find_map(|file| CertificateDer::pem_file_iter(file).ok());
     let mut authorities = RootCertStore::empty();
     let certificates = found.into_iter().flatten().map_while(Result::ok);

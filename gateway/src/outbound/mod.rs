@@ -35,12 +35,12 @@ pub use self::signature::Secret;
 /// a CRM may be far away.
 const KEPT_MAX: usize = 16;
 /// The idle timeout of pooled connections, shorter than that of most servers.
-const KEPT_FOR: Duration = Duration::from_secs(30);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
 /// The maximum lifetime of a connection, so that DNS changes take effect.
-const USED_FOR: Duration = Duration::from_secs(600);
+const CONNECTION_LIFETIME: Duration = Duration::from_secs(600);
 /// The maximum number of concurrent connection attempts per server. Each occupies one of the
 /// runtime's 512 blocking threads while DNS is unresponsive.
-const OPENING_MAX: usize = 64;
+const CONNECTING_MAX: usize = 64;
 /// The connect timeout. A distant server may need longer than a caller waits.
 const OPENED_WITHIN: Duration = Duration::from_secs(15);
 
@@ -72,7 +72,7 @@ pub(crate) struct Answer {
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum NoAnswer {
     #[error("no answer in time")]
-    Late,
+    TimedOut,
     #[error("the URL names no server")]
     NoServer,
     #[error("its name leads nowhere: {error}")]
@@ -130,14 +130,14 @@ impl Outbound {
         let url: Uri = post.url.parse().map_err(|_| NoAnswer::NoServer)?;
         let server = Server::of(&url).ok_or(NoAnswer::NoServer)?;
         let answer = timeout(post.within, self.ask(&server, &url, post)).await;
-        answer.unwrap_or(Err(NoAnswer::Late))
+        answer.unwrap_or(Err(NoAnswer::TimedOut))
     }
 
     async fn ask(&self, server: &Server, url: &Uri, post: Post<'_>) -> Result<Answer, NoAnswer> {
         while let Some(mut connection) = self.take(server) {
             // The connection may have been opened for a request with a different allowlist.
             let may_ask = reach::check(connection.address, post.private, server.is_https).is_ok();
-            if !may_ask || connection.opened.elapsed() >= USED_FOR {
+            if !may_ask || connection.opened.elapsed() >= CONNECTION_LIFETIME {
                 continue;
             }
             match connection.ask(server, url, post).await {
@@ -168,11 +168,11 @@ impl Outbound {
             let _place = place;
             let connection =
                 timeout(OPENED_WITHIN, Connection::open(&server, &private, &tls)).await;
-            if let Err(Ok(connection)) = reply.send(connection.unwrap_or(Err(NoAnswer::Late))) {
+            if let Err(Ok(connection)) = reply.send(connection.unwrap_or(Err(NoAnswer::TimedOut))) {
                 keep(&kept, &server, connection);
             }
         });
-        opened.await.unwrap_or(Err(NoAnswer::Late))
+        opened.await.unwrap_or(Err(NoAnswer::TimedOut))
     }
 
     fn turns(&self, server: &Server) -> Arc<Semaphore> {
@@ -180,19 +180,19 @@ impl Outbound {
         // Drop the semaphores that are not in use.
         opening.retain(|_, turns| Arc::strong_count(turns) > 1);
         let turns = opening.entry(server.clone());
-        turns.or_insert_with(|| Arc::new(Semaphore::new(OPENING_MAX))).clone()
+        turns.or_insert_with(|| Arc::new(Semaphore::new(CONNECTING_MAX))).clone()
     }
 
     /// Warms the pool with a connection for the next request.
     pub async fn prepare(&self, url: &str, private: &[IpAddr]) {
         let Some(server) = url.parse::<Uri>().ok().and_then(|url| Server::of(&url)) else { return };
         // Several queues may use the same server.
-        let is_opening = self.turns(&server).available_permits() < OPENING_MAX;
+        let is_opening = self.turns(&server).available_permits() < CONNECTING_MAX;
         // A long-idle connection may have died silently, and an old one is about to be retired.
         let is_good = |connection: &Connection| {
             connection.is_open()
-                && connection.since.elapsed() < KEPT_FOR
-                && connection.opened.elapsed() + 2 * KEPT_FOR < USED_FOR
+                && connection.since.elapsed() < IDLE_TIMEOUT
+                && connection.opened.elapsed() + 2 * IDLE_TIMEOUT < CONNECTION_LIFETIME
         };
         if is_opening
             || self.kept().get(&server).is_some_and(|connections| connections.iter().any(is_good))
@@ -218,7 +218,7 @@ fn keep(kept: &Kept, server: &Server, mut connection: Connection) {
     connection.since = Instant::now();
     let mut kept = locked(kept);
     kept.retain(|_, connections| {
-        connections.retain(|connection| connection.since.elapsed() < KEPT_FOR);
+        connections.retain(|connection| connection.since.elapsed() < IDLE_TIMEOUT);
         !connections.is_empty()
     });
     let connections = kept.entry(server.clone()).or_default();

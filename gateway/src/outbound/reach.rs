@@ -5,7 +5,7 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use super::NoAnswer;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Reach {
+enum AddressScope {
     Public,
     /// Loopback and private networks.
     Private,
@@ -18,46 +18,52 @@ enum Reach {
 pub(super) fn check(address: IpAddr, private: &[IpAddr], is_https: bool) -> Result<(), NoAnswer> {
     let is_named = private.iter().any(|named| named.to_canonical() == address.to_canonical());
     match reach(address) {
-        Reach::Special => Err(NoAnswer::Special { address }),
-        Reach::Private if !is_named => Err(NoAnswer::Private { address }),
+        AddressScope::Special => Err(NoAnswer::Special { address }),
+        AddressScope::Private if !is_named => Err(NoAnswer::Private { address }),
         _ if !is_https && !is_named => Err(NoAnswer::Plain { address }),
-        Reach::Public | Reach::Private => Ok(()),
+        AddressScope::Public | AddressScope::Private => Ok(()),
     }
 }
 
 /// Classifies an address according to the IANA special-purpose registries.
-fn reach(address: IpAddr) -> Reach {
+fn reach(address: IpAddr) -> AddressScope {
     match address.to_canonical() {
-        IpAddr::V4(address) => reach_v4(address),
-        IpAddr::V6(address) => reach_v6(address),
+        IpAddr::V4(address) => scope_v4(address),
+        IpAddr::V6(address) => scope_v6(address),
     }
 }
 
-fn reach_v4(address: Ipv4Addr) -> Reach {
+fn scope_v4(address: Ipv4Addr) -> AddressScope {
     let [a, b, c, _] = address.octets();
     match (a, b, c) {
-        _ if address.is_private() || address.is_loopback() => Reach::Private,
+        _ if address.is_private() || address.is_loopback() => AddressScope::Private,
         // Carrier-grade NAT.
-        (100, 64..=127, _) => Reach::Private,
-        (0 | 224..=255, ..) | (192, 0, 0) | (198, 18 | 19, _) => Reach::Special,
-        _ if address.is_link_local() || address.is_documentation() => Reach::Special,
-        _ => Reach::Public,
+        (100, 64..=127, _) => AddressScope::Private,
+        (0 | 224..=255, ..) | (192, 0, 0) | (198, 18 | 19, _) => AddressScope::Special,
+        _ if address.is_link_local() || address.is_documentation() => AddressScope::Special,
+        _ => AddressScope::Public,
     }
 }
 
-fn reach_v6(address: Ipv6Addr) -> Reach {
+fn scope_v6(address: Ipv6Addr) -> AddressScope {
     match address.segments() {
-        _ if address.is_loopback() => Reach::Private,
-        [0xfc00..=0xfdff, ..] => Reach::Private,
+        _ if address.is_loopback() => AddressScope::Private,
+        [0xfc00..=0xfdff, ..] => AddressScope::Private,
         // NAT64.
         [0x64, 0xff9b, 0, 0, 0, 0, high, low] => {
             let address = Ipv4Addr::from_bits(u32::from(high) << 16 | u32::from(low));
-            if reach_v4(address) == Reach::Public { Reach::Public } else { Reach::Special }
+            if scope_v4(address) == AddressScope::Public {
+                AddressScope::Public
+            } else {
+                AddressScope::Special
+            }
         }
         // Tunnels, which could lead anywhere, and documentation ranges.
-        [0x2001, 0..=0x1ff | 0xdb8, ..] | [0x2002, ..] | [0x3fff, 0..=0xfff, ..] => Reach::Special,
-        [0x2000..=0x3fff, ..] => Reach::Public,
-        _ => Reach::Special,
+        [0x2001, 0..=0x1ff | 0xdb8, ..] | [0x2002, ..] | [0x3fff, 0..=0xfff, ..] => {
+            AddressScope::Special
+        }
+        [0x2000..=0x3fff, ..] => AddressScope::Public,
+        _ => AddressScope::Special,
     }
 }
 
@@ -68,12 +74,18 @@ mod tests {
     #[test]
     fn addresses_are_classified_by_iana_range() {
         for (addresses, expected) in [
-            ("11.0.0.1 100.63.0.1 172.15.0.1 192.1.0.1 2003::1 64:ff9b::b00:1", Reach::Public),
-            ("10.3.0.7 172.16.0.1 192.168.1.1 127.0.0.1 100.64.0.1", Reach::Private),
-            ("::1 fd00::7 ::ffff:10.3.0.7", Reach::Private),
-            ("0.0.0.0 192.0.2.7 198.18.0.1 224.0.0.1 255.255.255.255", Reach::Special),
-            ("169.254.169.254 ::10.3.0.7 2001::1 3fff::1 64:ff9b:1::1 fec0::1", Reach::Special),
-            (":: fe80::1 ff02::1 2001:db8::1 2002:a00::1 64:ff9b::a00:1", Reach::Special),
+            (
+                "11.0.0.1 100.63.0.1 172.15.0.1 192.1.0.1 2003::1 64:ff9b::b00:1",
+                AddressScope::Public,
+            ),
+            ("10.3.0.7 172.16.0.1 192.168.1.1 127.0.0.1 100.64.0.1", AddressScope::Private),
+            ("::1 fd00::7 ::ffff:10.3.0.7", AddressScope::Private),
+            ("0.0.0.0 192.0.2.7 198.18.0.1 224.0.0.1 255.255.255.255", AddressScope::Special),
+            (
+                "169.254.169.254 ::10.3.0.7 2001::1 3fff::1 64:ff9b:1::1 fec0::1",
+                AddressScope::Special,
+            ),
+            (":: fe80::1 ff02::1 2001:db8::1 2002:a00::1 64:ff9b::a00:1", AddressScope::Special),
         ] {
             for address in addresses.split(' ') {
                 assert_eq!(reach(address.parse().expect("an address")), expected, "{address}");

@@ -163,7 +163,7 @@ async fn busy_connection_is_replaced_after_max_lifetime() {
     let (crm, outbound) = (Played::start(Does::Answer(200, String::new())).await, Outbound::new());
     post(&outbound, &crm.url(), &HERE).await.expect("an answer");
     pause();
-    advance(USED_FOR).await;
+    advance(CONNECTION_LIFETIME).await;
     resume();
     post(&outbound, &crm.url(), &HERE).await.expect("an answer");
     assert_eq!(crm.lines(), 2);
@@ -206,7 +206,7 @@ async fn request_times_out_at_deadline() {
     let (crm, outbound) = (Played::start(Does::Nothing).await, Outbound::new());
     let begun = Instant::now();
     let late = post(&outbound, &crm.url(), &HERE).await.expect_err("it says nothing");
-    assert!(matches!(late, NoAnswer::Late), "{late}");
+    assert!(matches!(late, NoAnswer::TimedOut), "{late}");
     assert_eq!(begun.elapsed().as_secs(), PATIENCE.as_secs());
 }
 

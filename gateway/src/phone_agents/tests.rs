@@ -7,7 +7,7 @@ fn at(phone: &str) -> stored::Phone {
 }
 
 /// Returns a session on phone 201 with no replies yet, and its event receiver.
-fn session() -> (Session, mpsc::UnboundedReceiver<PhoneAgentNews>) {
+fn session() -> (Session, mpsc::UnboundedReceiver<PhoneAgentEvent>) {
     let (news, heard) = mpsc::unbounded_channel();
     let (endpoints, placement) = (watch::channel(Vec::new()).1, watch::Sender::default());
     let mut session = Session::new("anna", at("201"), endpoints, placement.subscribe(), news);
@@ -39,10 +39,10 @@ fn phone(session: &Session, tag: u64, result: Result<Committed, ClientError>) ->
 }
 
 /// Drains the results reported for channels.
-fn answers(heard: &mut mpsc::UnboundedReceiver<PhoneAgentNews>) -> Vec<(String, bool)> {
+fn answers(heard: &mut mpsc::UnboundedReceiver<PhoneAgentEvent>) -> Vec<(String, bool)> {
     let news = std::iter::from_fn(|| heard.try_recv().ok());
     let answers = news.filter_map(|news| match news {
-        PhoneAgentNews::Answered { line, is_done } => Some((line, is_done)),
+        PhoneAgentEvent::Answered { line, is_done } => Some((line, is_done)),
         _ => None,
     });
     answers.collect()
@@ -51,7 +51,7 @@ fn answers(heard: &mut mpsc::UnboundedReceiver<PhoneAgentNews>) -> Vec<(String, 
 #[test]
 fn stale_lamps_are_turned_off() {
     let mut agents = PhoneAgents::new(Vec::new(), mpsc::unbounded_channel().0);
-    agents.note_lamp("201", true);
+    agents.record_lamp("201", true);
     let lamp = |name: &str, state: &str| Lamp { name: name.into(), state: state.into() };
     let lamps = [
         lamp("Stasis:ready-201", "INUSE"),
@@ -59,7 +59,7 @@ fn stale_lamps_are_turned_off() {
         lamp("Stasis:ready-203", "NOT_INUSE"),
         lamp("Stasis:door", "INUSE"),
     ];
-    assert_eq!(agents.left_lit(&lamps), ["202"]);
+    assert_eq!(agents.stale_lamps(&lamps), ["202"]);
 }
 
 #[test]

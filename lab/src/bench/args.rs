@@ -44,14 +44,14 @@ pub enum Path {
 
 /// Another system to measure in the same run, for comparison.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Against {
+pub enum ComparisonTarget {
     /// etcd at `host:port`, without TLS.
     Etcd(String),
     /// NATS with JetStream at `host:port`, without TLS.
     Nats(String),
 }
 
-impl FromStr for Against {
+impl FromStr for ComparisonTarget {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
@@ -70,7 +70,7 @@ impl FromStr for Against {
     }
 }
 
-impl fmt::Display for Against {
+impl fmt::Display for ComparisonTarget {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Etcd(endpoint) => write!(f, "etcd={endpoint}"),
@@ -128,7 +128,7 @@ pub struct BenchArgs {
     pub output: Output,
     /// Measures another system with the same client: etcd=HOST:PORT or nats=HOST:PORT.
     #[arg(long, value_name = "SYSTEM", hide = true)]
-    pub against: Option<Against>,
+    pub against: Option<ComparisonTarget>,
     /// Starts the nodes of another release instead: its `quorumcall`, or its `quorumcall-node`.
     #[arg(long, value_name = "PROGRAM", hide = true, conflicts_with = "identity")]
     pub program: Option<PathBuf>,
@@ -202,7 +202,7 @@ mod tests {
             Some("etcd=127.0.0.1:2379")
         );
         let args = parsed(&["--against", "nats=127.0.0.1:4222"]).expect("proper");
-        assert_eq!(args.against, Some(Against::Nats("127.0.0.1:4222".to_owned())));
+        assert_eq!(args.against, Some(ComparisonTarget::Nats("127.0.0.1:4222".to_owned())));
     }
 
     #[test]

@@ -26,20 +26,20 @@ use proto::stored::v1 as stored;
 use tokio::time::{Instant, sleep};
 
 use super::failures::{broken, no_result, refused};
-use crate::testbed::no_cluster;
+use crate::testbed::cluster_failure;
 
 /// The principal that enqueues contacts.
-pub(super) const EDGE: &str = "bench-edge";
+pub(super) const INGRESS_PRINCIPAL: &str = "bench-edge";
 /// The principal that acts for the agents.
-pub(super) const DESK: &str = "bench-desk";
+pub(super) const DESKTOP_PRINCIPAL: &str = "bench-desk";
 const QUEUES: u64 = 10;
 const LANGUAGES: u64 = 5;
 const CLASSES_MAX: u64 = 500;
 /// Minimum number of agents per class.
 const AGENTS_PER_CLASS: u64 = 20;
 /// Time allowed for a leader change.
-const LEADER_WITHIN: Duration = Duration::from_secs(30);
-const AGAIN_AFTER: Duration = Duration::from_millis(200);
+const LEADER_TIMEOUT: Duration = Duration::from_secs(30);
+const RETRY_DELAY: Duration = Duration::from_millis(200);
 /// Commands in flight during setup.
 const AT_ONCE: usize = 1_024;
 
@@ -50,19 +50,19 @@ pub(super) struct Size {
 }
 
 /// Sends commands in bulk as one principal.
-pub(super) struct Bulk {
+pub(super) struct BulkSender {
     stream: CommandStream,
     principal: PrincipalId,
 }
 
-impl Bulk {
+impl BulkSender {
     /// Connects to the node at index `node`.
     pub(super) async fn open(
         client: &Client,
         node: usize,
         principal: PrincipalId,
     ) -> Result<Self, Failure> {
-        let channel = client.node(node).ok_or_else(|| no_cluster(&ClientError::NoEndpoint))?;
+        let channel = client.node(node).ok_or_else(|| cluster_failure(&ClientError::NoEndpoint))?;
         let stream = CommandStream::open(channel).await.map_err(|error| broken(&error))?;
         Ok(Self { stream, principal })
     }
@@ -81,9 +81,9 @@ impl Bulk {
                 return Ok(replies);
             }
             let mut answers = self.answers(&some.iter().collect::<Vec<_>>()).await?;
-            let until = Instant::now() + LEADER_WITHIN;
+            let until = Instant::now() + LEADER_TIMEOUT;
             while answers.iter().any(is_unavailable) && Instant::now() < until {
-                sleep(AGAIN_AFTER).await;
+                sleep(RETRY_DELAY).await;
                 let is_open = |at: &usize| !matches!(answers[*at], Some(Answer::Committed(_)));
                 let open: Vec<usize> = (0..some.len()).filter(is_open).collect();
                 let again: Vec<_> = open.iter().map(|at| &some[*at]).collect();
@@ -92,7 +92,7 @@ impl Bulk {
                 }
             }
             for answer in answers {
-                replies.push(carried_out(answer)?);
+                replies.push(expect_success(answer)?);
             }
         }
     }
@@ -124,7 +124,7 @@ fn is_unavailable(answer: &Option<Answer>) -> bool {
     matches!(answer, Some(Answer::Unavailable(_)))
 }
 
-fn carried_out(answer: Option<Answer>) -> Result<Reply, Failure> {
+fn expect_success(answer: Option<Answer>) -> Result<Reply, Failure> {
     let why = match answer {
         Some(Answer::Committed(done)) => {
             return reply_from_stored(done.reply.unwrap_or_default())
@@ -145,9 +145,10 @@ pub(super) fn configuration(
 ) -> Result<Vec<Command>, Rejection> {
     let mut commands: Vec<Command> = Vec::new();
     let Some((home, _)) = sites.first() else { return Err(Rejection::NoSite) };
-    for (name, role, site) in
-        [(EDGE, Role::Ingress, Some(home.clone())), (DESK, Role::Gateway, None)]
-    {
+    for (name, role, site) in [
+        (INGRESS_PRINCIPAL, Role::Ingress, Some(home.clone())),
+        (DESKTOP_PRINCIPAL, Role::Gateway, None),
+    ] {
         let principal = PrincipalId::new(name)?;
         let roles = Roles::of(&[role]);
         commands
@@ -226,7 +227,7 @@ fn language(number: u64) -> Result<SkillId, Rejection> {
 
 /// Logs the agents in through `desk` and makes them ready.
 pub(super) async fn log_in(
-    desk: &mut Bulk,
+    desk: &mut BulkSender,
     size: Size,
     sites: &[(SiteId, NodeId)],
 ) -> Result<(), Failure> {

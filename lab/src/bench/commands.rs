@@ -10,7 +10,7 @@ use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command::{Command as Contact, HangUp};
 use proto::stored::v1::submission::Command;
 
-use super::centre::{EDGE, Maker};
+use super::centre::{INGRESS_PRINCIPAL, Maker};
 use super::drive::{Counts, Load};
 use super::transport::Transport;
 
@@ -18,7 +18,7 @@ pub(super) struct Commands {
     transport: Transport,
     maker: Maker,
     /// Commands in flight, by tag.
-    under_way: HashMap<u64, UnderWay>,
+    under_way: HashMap<u64, InFlightCommand>,
     tags: u64,
     /// Enqueued contacts that have not hung up, oldest first.
     present: VecDeque<String>,
@@ -27,7 +27,7 @@ pub(super) struct Commands {
     counts: Counts,
 }
 
-struct UnderWay {
+struct InFlightCommand {
     due: Instant,
     contact: String,
     arrives: bool,
@@ -55,8 +55,8 @@ impl Commands {
         let arrives = matches!(command, Contact::Enqueue(_));
         self.tags += 1;
         let command = stored::ContactCommand { command: Some(command) };
-        self.transport.put(self.tags, EDGE, Command::Contact(command));
-        self.under_way.insert(self.tags, UnderWay { due, contact, arrives });
+        self.transport.put(self.tags, INGRESS_PRINCIPAL, Command::Contact(command));
+        self.under_way.insert(self.tags, InFlightCommand { due, contact, arrives });
     }
 
     fn hang_up(&mut self, due: Instant, contact: String) {
@@ -102,7 +102,8 @@ impl Load for Commands {
         let now = Instant::now();
         let mut done = 0;
         for (tag, answer) in outcomes {
-            let Some(UnderWay { due, contact, arrives }) = self.under_way.remove(&tag) else {
+            let Some(InFlightCommand { due, contact, arrives }) = self.under_way.remove(&tag)
+            else {
                 continue;
             };
             done += 1;

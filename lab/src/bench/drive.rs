@@ -14,7 +14,7 @@ use tokio::time::timeout;
 use super::histogram::Latencies;
 
 /// Time without a response after which the system counts as stalled.
-const STALLED_AFTER: Duration = Duration::from_secs(30);
+const STALL_TIMEOUT: Duration = Duration::from_secs(30);
 /// Maximum units in flight in an open loop. Further units start late, which shows in their latency.
 const OPEN_IN_FLIGHT_MAX: u64 = 65_536;
 
@@ -139,7 +139,7 @@ pub(super) async fn drive(
             }
             _ => None,
         };
-        match timeout(wake.unwrap_or(STALLED_AFTER), load.next()).await {
+        match timeout(wake.unwrap_or(STALL_TIMEOUT), load.next()).await {
             Ok(more) => done += more?,
             Err(_) if wake.is_some() => {}
             Err(_) => return Err(stalled(begun - done)),
@@ -156,7 +156,7 @@ fn stalled(missing: u64) -> Failure {
         tr!("the benchmark came to no result"),
         tr!(
             "nothing was answered for {seconds}s, {missing} are under way",
-            seconds = STALLED_AFTER.as_secs(),
+            seconds = STALL_TIMEOUT.as_secs(),
             missing
         ),
         tr!("with enough agents for what is under way, see the logs of the nodes"),

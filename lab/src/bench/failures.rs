@@ -6,18 +6,18 @@ use client::ClientError;
 use client::watch::WatchError;
 use language::{received, tr};
 
-use crate::testbed::no_cluster;
+use crate::testbed::cluster_failure;
 
 /// Returns the failure for a failed call to the cluster.
 pub(super) fn broken(error: &ClientError) -> Failure {
     match error {
         ClientError::Unknown { last } => no_result(received(last).into_owned()),
-        other => no_cluster(other),
+        other => cluster_failure(other),
     }
 }
 
 /// Returns the failure for a watch that ended.
-pub(super) fn unseen(error: &WatchError) -> Failure {
+pub(super) fn watch_failure(error: &WatchError) -> Failure {
     no_result(match error {
         WatchError::Compacted => {
             tr!("offers came faster than this program could read them").to_owned()

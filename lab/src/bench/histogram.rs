@@ -6,9 +6,9 @@ use hdrhistogram::Histogram;
 use serde::Serialize;
 
 /// Highest trackable latency: one hour, in µs.
-const LONGEST_US: u64 = 3_600_000_000;
+const LATENCY_US_MAX: u64 = 3_600_000_000;
 /// Significant digits per sample.
-const DIGITS: u8 = 3;
+const SIGNIFICANT_DIGITS: u8 = 3;
 
 #[derive(Clone, Debug)]
 pub(super) struct Latencies {
@@ -28,7 +28,7 @@ pub(super) struct Percentiles {
 impl Latencies {
     /// Creates an empty histogram.
     pub(super) fn new() -> Self {
-        let micros = Histogram::new_with_bounds(1, LONGEST_US, DIGITS);
+        let micros = Histogram::new_with_bounds(1, LATENCY_US_MAX, SIGNIFICANT_DIGITS);
         // Cannot fail: the bounds are valid constants.
         Self { micros: micros.unwrap_or_else(|_| unreachable!("1 is less than an hour")) }
     }
@@ -48,18 +48,18 @@ impl Latencies {
         if self.micros.is_empty() {
             return None;
         }
-        let at = |quantile| in_ms(self.micros.value_at_quantile(quantile));
+        let at = |quantile| micros_to_ms(self.micros.value_at_quantile(quantile));
         Some(Percentiles {
             p50: at(0.5),
             p90: at(0.9),
             p99: at(0.99),
             p99_9: at(0.999),
-            max: in_ms(self.micros.max()),
+            max: micros_to_ms(self.micros.max()),
         })
     }
 }
 
-fn in_ms(micros: u64) -> f64 {
+fn micros_to_ms(micros: u64) -> f64 {
     micros as f64 / 1_000.0
 }
 

@@ -10,18 +10,18 @@ use super::histogram::{Latencies, Percentiles};
 /// Number of syncs to measure.
 const SYNCS: usize = 200;
 /// Time limit for measuring a slow disk.
-const SYNCS_WITHIN: Duration = Duration::from_secs(10);
+const SYNCS_TIMEOUT: Duration = Duration::from_secs(10);
 /// The kernel's CPU time unit, which is the same on every Linux.
 const TICKS_PER_SECOND: f64 = 100.0;
 
 /// `statfs` types of the in-memory file systems tmpfs and ramfs (`linux/magic.h`).
-const IN_MEMORY: [u64; 2] = [0x0102_1994, 0x8584_58F6];
+const IN_MEMORY_FS_TYPES: [u64; 2] = [0x0102_1994, 0x8584_58F6];
 
 /// Returns whether a directory is on an in-memory file system, where syncing provides no
 /// durability.
 pub(super) fn is_in_memory(folder: &Path) -> io::Result<bool> {
     let system = rustix::fs::statfs(folder)?;
-    Ok(IN_MEMORY.contains(&(system.f_type as u64)))
+    Ok(IN_MEMORY_FS_TYPES.contains(&(system.f_type as u64)))
 }
 
 /// Measures the sync latency after 4 KiB appends, the access pattern of a log.
@@ -35,7 +35,7 @@ pub(super) fn sync_times(folder: &Path) -> io::Result<Option<Percentiles>> {
         let sync = Instant::now();
         file.sync_data()?;
         times.add(sync.elapsed());
-        if began.elapsed() > SYNCS_WITHIN {
+        if began.elapsed() > SYNCS_TIMEOUT {
             break;
         }
     }
@@ -48,10 +48,10 @@ pub(super) fn sync_times(folder: &Path) -> io::Result<Option<Percentiles>> {
 pub(super) fn processor_seconds(pid: u32) -> Option<f64> {
     // Format: pid (name) state …; fields 12 and 13 after the name are user and system time.
     let stat = fs::read_to_string(format!("/proc/{pid}/stat")).ok()?;
-    seconds_of(&stat)
+    parse_cpu_seconds(&stat)
 }
 
-fn seconds_of(stat: &str) -> Option<f64> {
+fn parse_cpu_seconds(stat: &str) -> Option<f64> {
     let (_, rest) = stat.rsplit_once(") ")?;
     let mut ticks = rest.split(' ').skip(11).map_while(|ticks| ticks.parse::<f64>().ok());
     Some((ticks.next()? + ticks.next()?) / TICKS_PER_SECOND)
@@ -72,8 +72,8 @@ mod tests {
     #[test]
     fn cpu_time_is_parsed_despite_odd_process_name() {
         let stat = "7 (a) b ( c) S 1 7 7 0 -1 4194560 10 0 0 0 150 50 0 0 20 0 1 0 5 1 1";
-        assert_eq!(seconds_of(stat), Some(2.0));
-        assert_eq!(seconds_of("nonsense"), None);
+        assert_eq!(parse_cpu_seconds(stat), Some(2.0));
+        assert_eq!(parse_cpu_seconds("nonsense"), None);
     }
 
     #[test]

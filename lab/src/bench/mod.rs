@@ -26,12 +26,14 @@ use std::time::Duration;
 
 use acd::ids::{PrincipalId, SiteId};
 
-pub use args::{Against, BenchArgs, Mode, Path};
+pub use args::{BenchArgs, ComparisonTarget, Mode, Path};
 
 use crate::local::LocalPlan;
-use crate::testbed::{Judged, Progress, Testbed, TestbedPlan, no_cluster, on_testbed};
+use crate::testbed::{Progress, Testbed, TestbedPlan, Verifiable, cluster_failure, run_on_testbed};
 use admin_tui::{Answer, ErrorCode, Failure, print};
-use centre::{Bulk, DESK, EDGE, Maker, Size, configuration, log_in};
+use centre::{
+    BulkSender, DESKTOP_PRINCIPAL, INGRESS_PRINCIPAL, Maker, Size, configuration, log_in,
+};
 use client::ClientError;
 use commands::Commands;
 use drive::{Limit, Load, Pace, Run, drive};
@@ -39,7 +41,7 @@ use etcd::Etcd;
 use failures::{no_result, refused};
 use language::tr;
 use nats::Nats;
-use report::{AgainstReport, HalfLoad, Machine, Report, SessionsReport, rate, round};
+use report::{ComparisonReport, HalfLoad, Machine, Report, SessionsReport, rate, round};
 use routed::Routed;
 use sessions::Sessions;
 use transport::Transport;
@@ -48,7 +50,7 @@ use transport::Transport;
 const CITIES: [&str; 5] = ["kyiv", "lviv", "dnipro", "odesa", "kharkiv"];
 /// Default measurement duration.
 const DURATION: Duration = Duration::from_secs(10);
-const LONGEST: Duration = Duration::from_millis(args::DURATION_MAX.0);
+const RUN_DURATION_MAX: Duration = Duration::from_millis(args::DURATION_MAX.0);
 
 /// Runs the command and returns its output. Progress goes to `err`.
 pub fn run(args: &BenchArgs, err: &mut dyn Write) -> Result<Answer, Failure> {
@@ -70,7 +72,7 @@ pub fn run(args: &BenchArgs, err: &mut dyn Write) -> Result<Answer, Failure> {
         settings: String::new(),
     };
     let plan = TestbedPlan { purpose: "bench", program: args.program.clone(), local };
-    let (report, failure) = on_testbed(
+    let (report, failure) = run_on_testbed(
         &args.testbed,
         plan,
         err,
@@ -81,7 +83,7 @@ pub fn run(args: &BenchArgs, err: &mut dyn Write) -> Result<Answer, Failure> {
     Ok(Answer { text: print(&report, args.output)?, failure })
 }
 
-impl Judged for Report {
+impl Verifiable for Report {
     fn broken_promises(&self) -> Option<String> {
         (!self.state_hash_equal).then(|| tr!("the nodes have different states").to_owned())
     }
@@ -102,14 +104,14 @@ async fn measure(
         None => (None, false),
     };
     let operator = testbed.operator()?;
-    let leader = operator.leader().await.map_err(|error| no_cluster(&error))?;
+    let leader = operator.leader().await.map_err(|error| cluster_failure(&error))?;
     let size = Size { agents: args.agents, waiting: args.waiting };
     let Size { agents, waiting } = size;
     progress.say(&tr!("{agents} agents log in, {waiting} contacts wait", agents, waiting));
-    make_centre(args, testbed, leader).await?;
+    create_centre(args, testbed, leader).await?;
     let pids = testbed.own().map(|own| own.pids()).unwrap_or_default();
     let (measured, sessions) = load(args, testbed, leader, &pids, progress).await?;
-    let comparison = operator.compare_states().await.map_err(|error| no_cluster(&error))?;
+    let comparison = operator.compare_states().await.map_err(|error| cluster_failure(&error))?;
     let nodes = operator.nodes().count() as u64;
     let mut report = Report::new(args, nodes, &measured.run, comparison.equal);
     report.machine = testbed.own().is_some().then(|| measured.machine(disk));
@@ -123,21 +125,21 @@ async fn measure(
     Ok(report)
 }
 
-async fn make_centre(args: &BenchArgs, testbed: &Testbed, leader: usize) -> Result<(), Failure> {
+async fn create_centre(args: &BenchArgs, testbed: &Testbed, leader: usize) -> Result<(), Failure> {
     let size = Size { agents: args.agents, waiting: args.waiting };
     let operator = testbed.operator_name().clone();
-    let mut admin = Bulk::open(&testbed.operator()?, leader, operator).await?;
+    let mut admin = BulkSender::open(&testbed.operator()?, leader, operator).await?;
     admin.run(configuration(size, &testbed.nodes).map_err(refused)?).await?;
     if args.path != Path::Sessions {
-        let desk = PrincipalId::new(DESK).map_err(refused)?;
-        let mut desk = Bulk::open(&testbed.client(&desk)?, leader, desk).await?;
+        let desk = PrincipalId::new(DESKTOP_PRINCIPAL).map_err(refused)?;
+        let mut desk = BulkSender::open(&testbed.client(&desk)?, leader, desk).await?;
         log_in(&mut desk, size, &testbed.nodes).await?;
     }
     if size.waiting > 0 {
-        let edge = PrincipalId::new(EDGE).map_err(refused)?;
+        let edge = PrincipalId::new(INGRESS_PRINCIPAL).map_err(refused)?;
         let transport = Transport::streams(&testbed.client(&edge)?, leader, 1_024).await?;
         let mut backlog = Commands::backlog(transport, Maker::new());
-        let limit = Limit { time: LONGEST, units: size.waiting };
+        let limit = Limit { time: RUN_DURATION_MAX, units: size.waiting };
         let run = drive(&mut backlog, Pace::InFlight(1_024), limit, |_, _| {}).await?;
         if run.counts.committed < size.waiting {
             let why = tr!("not all contacts could be put in that are to wait");
@@ -156,8 +158,8 @@ async fn load(
     progress: &mut Progress<'_>,
 ) -> Result<(Measured, Option<SessionsReport>), Failure> {
     let maker = Maker::new();
-    let desk = PrincipalId::new(DESK).map_err(refused)?;
-    let edge = PrincipalId::new(EDGE).map_err(refused)?;
+    let desk = PrincipalId::new(DESKTOP_PRINCIPAL).map_err(refused)?;
+    let edge = PrincipalId::new(INGRESS_PRINCIPAL).map_err(refused)?;
     let k = args.in_flight;
     let transport = async |principal: &PrincipalId| match args.path {
         Path::Unary => Transport::calls(testbed, &testbed.identity(principal)?, leader, k),
@@ -170,7 +172,7 @@ async fn load(
             // The killed node must not be the leader.
             let but = args.lose_node.then_some(leader);
             let mut load = Sessions::open(testbed, args.agents, but, mode, maker, progress).await?;
-            let measured = phases(args, &mut load, pids, progress).await?;
+            let measured = run_phases(args, &mut load, pids, progress).await?;
             let mut report = SessionsReport {
                 log_in_s: round(load.log_in.as_secs_f64(), 3),
                 back_s: None,
@@ -180,7 +182,7 @@ async fn load(
                 let node = testbed.nodes[home].1.0;
                 progress.say(&tr!("node {node}, where everybody is, is killed", node));
                 kill(testbed, node);
-                let back = load.come_back(args.agents, progress).await?;
+                let back = load.wait_for_reconnect(args.agents, progress).await?;
                 report.back_s = Some(round(back.as_secs_f64(), 3));
                 // Restart the node, which must converge to the same state as the others.
                 start(testbed, node)?;
@@ -190,16 +192,16 @@ async fn load(
         }
         (_, Mode::Commands) => {
             let mut load = Commands::new(transport(&edge).await?, maker);
-            let measured = phases(args, &mut load, pids, progress).await?;
+            let measured = run_phases(args, &mut load, pids, progress).await?;
             load.empty().await?;
             Ok((measured, None))
         }
         (_, Mode::Routed) => {
             let (edge, at_desk) = (transport(&edge).await?, transport(&desk).await?);
             let channel = testbed.client(&desk)?.node(leader);
-            let channel = channel.ok_or_else(|| no_cluster(&ClientError::NoEndpoint))?;
+            let channel = channel.ok_or_else(|| cluster_failure(&ClientError::NoEndpoint))?;
             let mut load = Routed::new(edge, at_desk, channel, maker).await?;
-            Ok((phases(args, &mut load, pids, progress).await?, None))
+            Ok((run_phases(args, &mut load, pids, progress).await?, None))
         }
     }
 }
@@ -220,28 +222,28 @@ fn start(testbed: &mut Testbed, node: u64) -> Result<(), Failure> {
 struct Measured {
     run: Run,
     half: Option<HalfLoad>,
-    before: Cpu,
-    after: Cpu,
+    before: ResourceSample,
+    after: ResourceSample,
 }
 
 /// Runs the warm-up, the measurement and, if requested, the half-load measurement.
-async fn phases(
+async fn run_phases(
     args: &BenchArgs,
     load: &mut impl Load,
     pids: &[u32],
     progress: &mut Progress<'_>,
 ) -> Result<Measured, Failure> {
     let pace = Pace::InFlight(args.in_flight);
-    let warm_up = Limit { time: in_std(args.warm_up), units: u64::MAX };
+    let warm_up = Limit { time: std_duration(args.warm_up), units: u64::MAX };
     if !warm_up.time.is_zero() {
         drive(load, pace, warm_up, |_, _| {}).await?;
     }
     let limit = limit(args);
-    let before = Cpu::of(pids);
+    let before = ResourceSample::of(pids);
     let run =
         drive(load, pace, limit, |elapsed, units| show(progress, tr!("measured"), elapsed, units));
     let run = run.await?;
-    let after = Cpu::of(pids);
+    let after = ResourceSample::of(pids);
     let mut measured = Measured { run, half: None, before, after };
     if args.half_load {
         let pace = Pace::PerSecond((measured.run.rate() / 2.0).max(1.0));
@@ -265,14 +267,14 @@ fn show(progress: &mut Progress<'_>, what: &str, elapsed: Duration, units: u64) 
     });
 }
 
-fn in_std(duration: admin_tui::centre_file::Duration) -> Duration {
+fn std_duration(duration: admin_tui::centre_file::Duration) -> Duration {
     Duration::from_millis(duration.0.0)
 }
 
 fn limit(args: &BenchArgs) -> Limit {
     let time = match (args.duration, args.contacts) {
-        (Some(duration), _) => in_std(duration),
-        (None, Some(_)) => LONGEST,
+        (Some(duration), _) => std_duration(duration),
+        (None, Some(_)) => RUN_DURATION_MAX,
         (None, None) => DURATION,
     };
     // Without routing, a contact takes two commands.
@@ -286,20 +288,20 @@ fn limit(args: &BenchArgs) -> Limit {
 
 async fn measure_peer(
     args: &BenchArgs,
-    against: &Against,
+    against: &ComparisonTarget,
     ours: &Run,
     progress: &mut Progress<'_>,
-) -> Result<AgainstReport, Failure> {
+) -> Result<ComparisonReport, Failure> {
     progress.say(&tr!("the same with {against}", against));
     let args = BenchArgs { half_load: false, ..args.clone() };
     let (what, run) = match against {
-        Against::Etcd(endpoint) => {
+        ComparisonTarget::Etcd(endpoint) => {
             let mut etcd = Etcd::new(endpoint, args.in_flight)?;
-            (etcd::described(), phases(&args, &mut etcd, &[], progress).await?.run)
+            (etcd::described(), run_phases(&args, &mut etcd, &[], progress).await?.run)
         }
-        Against::Nats(endpoint) => {
+        ComparisonTarget::Nats(endpoint) => {
             let mut nats = Nats::open(endpoint).await?;
-            let measured = phases(&args, &mut nats, &[], progress).await;
+            let measured = run_phases(&args, &mut nats, &[], progress).await;
             let closed = nats.close().await;
             let run = measured?.run;
             closed?;
@@ -310,7 +312,7 @@ async fn measure_peer(
     let ratio = |count: u64| {
         (per_s > 0.0).then(|| round(drive::per_second(count, ours.elapsed) / per_s, 3))
     };
-    Ok(AgainstReport {
+    Ok(ComparisonReport {
         what,
         in_flight: args.in_flight,
         per_s: round(per_s, 1),
@@ -323,13 +325,13 @@ async fn measure_peer(
 }
 
 /// A sample of cumulative CPU time and memory use.
-struct Cpu {
+struct ResourceSample {
     nodes: Option<f64>,
     client: Option<f64>,
     resident_mib: Option<f64>,
 }
 
-impl Cpu {
+impl ResourceSample {
     fn of(pids: &[u32]) -> Self {
         let nodes: Option<Vec<_>> =
             pids.iter().map(|pid| machine::processor_seconds(*pid)).collect();

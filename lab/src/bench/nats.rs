@@ -22,7 +22,7 @@ const REPLICAS: u32 = 3;
 /// Stream size limit in bytes, beyond which NATS drops the oldest messages.
 const STREAM_BYTES_MAX: u64 = 1 << 30;
 /// Timeout for connecting and for creating a stream.
-const WITHIN: Duration = Duration::from_secs(10);
+const SETUP_TIMEOUT: Duration = Duration::from_secs(10);
 
 pub(super) struct Nats {
     connection: TcpStream,
@@ -50,7 +50,7 @@ struct ApiError {
 impl Nats {
     /// Connects and creates a stream.
     pub(super) async fn open(endpoint: &str) -> Result<Self, Failure> {
-        let connecting = timeout(WITHIN, TcpStream::connect(endpoint)).await;
+        let connecting = timeout(SETUP_TIMEOUT, TcpStream::connect(endpoint)).await;
         let connection = connecting.map_err(|_| failed("no answer in time"))?.map_err(failed)?;
         connection.set_nodelay(true).map_err(failed)?;
         let name = format!("quorumcall-bench-{:08x}", rand::random::<u32>());
@@ -88,7 +88,7 @@ impl Nats {
         let subject = format!("$JS.API.STREAM.{what}.{}", self.name);
         self.publish(&subject, Instant::now(), payload.as_bytes());
         self.flush().await?;
-        let answered = timeout(WITHIN, self.next()).await;
+        let answered = timeout(SETUP_TIMEOUT, self.next()).await;
         answered.map_err(|_| failed(format!("no answer to {subject}")))?.map(drop)
     }
 
@@ -103,7 +103,7 @@ impl Nats {
     }
 
     /// Processes the buffered responses and returns their number.
-    fn take_in(&mut self) -> Result<u64, Failure> {
+    fn process_responses(&mut self) -> Result<u64, Failure> {
         let mut done = 0;
         while let Some(frame) = Frame::take(&mut self.received).map_err(failed)? {
             match frame {
@@ -140,7 +140,7 @@ impl Load for Nats {
 
     async fn next(&mut self) -> Result<u64, Failure> {
         loop {
-            let done = self.take_in()?;
+            let done = self.process_responses()?;
             if done > 0 {
                 return Ok(done);
             }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 use std::time::Duration;
 
-use admin_tui::Printed;
+use admin_tui::Printable;
 use language::tr;
 use serde::Serialize;
 
@@ -54,7 +54,7 @@ pub(super) struct Report {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) sessions: Option<SessionsReport>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) against: Option<AgainstReport>,
+    pub(super) against: Option<ComparisonReport>,
     /// Host measurements. Absent for an external cluster.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) machine: Option<Machine>,
@@ -85,7 +85,7 @@ pub(super) struct SessionsReport {
 
 /// Results for the comparison system.
 #[derive(Debug, Serialize)]
-pub(super) struct AgainstReport {
+pub(super) struct ComparisonReport {
     #[serde(flatten)]
     pub(super) what: BTreeMap<&'static str, &'static str>,
     pub(super) in_flight: u64,
@@ -168,16 +168,16 @@ impl Report {
                 seconds
             )
         )?;
-        rate_row(text, tr!("commands"), self.commands_per_s)?;
+        write_rate_row(text, tr!("commands"), self.commands_per_s)?;
         if let Some(routed) = self.routed_per_s {
-            rate_row(text, tr!("routed contacts"), routed)?;
+            write_rate_row(text, tr!("routed contacts"), routed)?;
         }
-        row(text, tr!("latency of a command"), self.latency_ms)?;
-        row(text, tr!("latency of a contact"), self.routed_latency_ms)?;
+        write_latency_row(text, tr!("latency of a command"), self.latency_ms)?;
+        write_latency_row(text, tr!("latency of a contact"), self.routed_latency_ms)?;
         if let Some(half) = &self.half_load {
-            rate_row(text, tr!("half load, commands"), half.commands_per_s)?;
-            row(text, tr!("half load, a command"), half.latency_ms)?;
-            row(text, tr!("half load, a contact"), half.routed_latency_ms)?;
+            write_rate_row(text, tr!("half load, commands"), half.commands_per_s)?;
+            write_latency_row(text, tr!("half load, a command"), half.latency_ms)?;
+            write_latency_row(text, tr!("half load, a contact"), half.routed_latency_ms)?;
         }
         if let Some(sessions) = &self.sessions {
             let SessionsReport { log_in_s, back_s, broken } = sessions;
@@ -193,11 +193,11 @@ impl Report {
             }
         }
         if let Some(other) = &self.against {
-            rate_row(text, other.what.get("system").unwrap_or(&"other"), other.per_s)?;
-            row(text, tr!("latency of it"), other.latency_ms)?;
+            write_rate_row(text, other.what.get("system").unwrap_or(&"other"), other.per_s)?;
+            write_latency_row(text, tr!("latency of it"), other.latency_ms)?;
         }
         if let Some(machine) = &self.machine {
-            row(text, tr!("disk sync"), machine.disk_sync_ms)?;
+            write_latency_row(text, tr!("disk sync"), machine.disk_sync_ms)?;
         }
         let Self { unavailable, unknown, .. } = self;
         let refused: u64 = self.refused.values().sum();
@@ -221,7 +221,7 @@ impl Report {
     }
 }
 
-impl Printed for Report {
+impl Printable for Report {
     fn table(&self) -> String {
         let mut text = String::new();
         // Writing to a String cannot fail.
@@ -231,12 +231,16 @@ impl Printed for Report {
 }
 
 /// Writes a labelled rate. Labels have at most 24 characters in every language.
-fn rate_row(text: &mut String, name: &str, per_s: f64) -> std::fmt::Result {
+fn write_rate_row(text: &mut String, name: &str, per_s: f64) -> std::fmt::Result {
     writeln!(text, "{name:<24} {}", tr!("{rate} /s", rate = format!("{per_s:>12.0}")))
 }
 
 /// Writes labelled latency percentiles.
-fn row(text: &mut String, name: &str, percentiles: Option<Percentiles>) -> std::fmt::Result {
+fn write_latency_row(
+    text: &mut String,
+    name: &str,
+    percentiles: Option<Percentiles>,
+) -> std::fmt::Result {
     let Some(Percentiles { p50, p99, p99_9, max, .. }) = percentiles else { return Ok(()) };
     let [p50, p99, p99_9, max] = [p50, p99, p99_9, max].map(|ms| decimal(format!("{ms:.3}")));
     let latencies =

@@ -14,9 +14,9 @@ use proto::stored::v1::submission::Command;
 use proto::stored::v1::work_command::{Accept, Command as Work, Complete};
 use tonic::transport::Channel;
 
-use super::centre::{DESK, EDGE, Maker};
+use super::centre::{DESKTOP_PRINCIPAL, INGRESS_PRINCIPAL, Maker};
 use super::drive::{Counts, Load};
-use super::failures::{broken, unseen};
+use super::failures::{broken, watch_failure};
 use super::transport::{Outcome, Transport};
 
 pub(super) struct Routed {
@@ -27,12 +27,12 @@ pub(super) struct Routed {
     /// Scheduled start times of unfinished contacts.
     contacts: HashMap<String, Instant>,
     /// Commands in flight, by tag.
-    under_way: HashMap<u64, UnderWay>,
+    under_way: HashMap<u64, InFlightContact>,
     tags: u64,
     counts: Counts,
 }
 
-struct UnderWay {
+struct InFlightContact {
     since: Instant,
     contact: String,
     token: u64,
@@ -61,7 +61,7 @@ impl Routed {
     ) -> Result<Self, Failure> {
         let watch = Watch::open(channel, None, &[Kind::Contact]).await;
         let mut watch = watch.map_err(|error| broken(&error))?;
-        watch.started().await.map_err(|error| unseen(&error))?;
+        watch.started().await.map_err(|error| watch_failure(&error))?;
         Ok(Self {
             edge,
             desk,
@@ -84,12 +84,12 @@ impl Routed {
             }
         };
         let command = Command::Work(stored::WorkCommand { command: Some(command) });
-        self.desk.put(self.tags, DESK, command);
-        let under_way = UnderWay { since: Instant::now(), contact, token, step };
+        self.desk.put(self.tags, DESKTOP_PRINCIPAL, command);
+        let under_way = InFlightContact { since: Instant::now(), contact, token, step };
         self.under_way.insert(self.tags, under_way);
     }
 
-    fn happened(&mut self, entry: Entry) {
+    fn on_entry(&mut self, entry: Entry) {
         for event in entry.events {
             if let Some(stored::event::Event::Contact(event)) = event.event
                 && let Some(Happened::Offered(offered)) = event.event
@@ -101,11 +101,12 @@ impl Routed {
     }
 
     /// Processes responses and returns the number of contacts they finish.
-    fn answered(&mut self, outcomes: Vec<Outcome>) -> u64 {
+    fn on_outcomes(&mut self, outcomes: Vec<Outcome>) -> u64 {
         let now = Instant::now();
         let mut over = 0;
         for (tag, answer) in outcomes {
-            let Some(UnderWay { since, contact, token, step }) = self.under_way.remove(&tag) else {
+            let Some(InFlightContact { since, contact, token, step }) = self.under_way.remove(&tag)
+            else {
                 continue;
             };
             let latency = now.saturating_duration_since(since);
@@ -137,9 +138,9 @@ impl Load for Routed {
         self.counts.contacts += 1;
         self.tags += 1;
         let command = stored::ContactCommand { command: Some(Contact::Enqueue(enqueue)) };
-        self.edge.put(self.tags, EDGE, Command::Contact(command));
+        self.edge.put(self.tags, INGRESS_PRINCIPAL, Command::Contact(command));
         self.contacts.insert(contact.clone(), due);
-        let under_way = UnderWay { since: due, contact, token: 0, step: Step::Enqueue };
+        let under_way = InFlightContact { since: due, contact, token: 0, step: Step::Enqueue };
         self.under_way.insert(self.tags, under_way);
     }
 
@@ -152,12 +153,12 @@ impl Load for Routed {
         let heard = tokio::select! {
             answers = self.edge.next() => Heard::Answers(answers?),
             answers = self.desk.next() => Heard::Answers(answers?),
-            entry = self.watch.next() => Heard::Entry(entry.map_err(|error| unseen(&error))?),
+            entry = self.watch.next() => Heard::Entry(entry.map_err(|error| watch_failure(&error))?),
         };
         match heard {
-            Heard::Answers(answers) => Ok(self.answered(answers)),
+            Heard::Answers(answers) => Ok(self.on_outcomes(answers)),
             Heard::Entry(entry) => {
-                self.happened(entry);
+                self.on_entry(entry);
                 Ok(0)
             }
         }

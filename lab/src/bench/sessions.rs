@@ -25,20 +25,20 @@ use tokio::sync::mpsc;
 use tokio::time::timeout;
 
 use super::args::Mode;
-use super::centre::{DESK, EDGE, Maker, agent_id, node_of};
+use super::centre::{DESKTOP_PRINCIPAL, INGRESS_PRINCIPAL, Maker, agent_id, node_of};
 use super::drive::{Counts, Load};
 use super::failures::{no_result, refused};
-use crate::testbed::{Progress, Testbed, no_cluster};
+use crate::testbed::{Progress, Testbed, cluster_failure};
 
 /// Sessions per connection. A node accepts 256 streams.
-const PER_CONNECTION: u64 = 200;
+const SESSIONS_PER_CONNECTION: u64 = 200;
 /// Request timeout.
 const PATIENCE: Duration = Duration::from_secs(15);
 /// Time without any login after which the run is aborted. Nodes rate-limit logins.
-const LOG_IN_STALLED_AFTER: Duration = Duration::from_secs(60);
+const LOG_IN_STALL_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A report from a session task.
-enum Report {
+enum SessionUpdate {
     /// The agent is ready in a newly opened session.
     Ready,
     /// One of the agent's commands was answered.
@@ -51,7 +51,7 @@ pub(super) struct Sessions {
     edge: Ingress,
     mode: Mode,
     maker: Maker,
-    reports: mpsc::UnboundedReceiver<(usize, Report)>,
+    reports: mpsc::UnboundedReceiver<(usize, SessionUpdate)>,
     /// A channel to each agent's task. Each order carries its unit's scheduled start time.
     orders: Vec<mpsc::UnboundedSender<Instant>>,
     /// Agents without a command in flight.
@@ -86,10 +86,10 @@ impl Sessions {
     ) -> Result<Self, Failure> {
         let nodes = endpoints(testbed).await?;
         let home = but.and_then(|but| nodes.iter().position(|(_, at)| *at != but));
-        let desk = testbed.identity(&principal(DESK)?)?;
-        let edge = testbed.identity(&principal(EDGE)?)?;
+        let desk = testbed.identity(&principal(DESKTOP_PRINCIPAL)?)?;
+        let edge = testbed.identity(&principal(INGRESS_PRINCIPAL)?)?;
         let client = testbed.connect(&edge)?;
-        let edge = Ingress::new(EDGE, by_preference(&client, &nodes, 0), 1, PATIENCE);
+        let edge = Ingress::new(INGRESS_PRINCIPAL, by_preference(&client, &nodes, 0), 1, PATIENCE);
         let (to, reports) = mpsc::unbounded_channel();
         let mut orders = Vec::new();
         let mut connections: HashMap<(usize, u64), Client> = HashMap::new();
@@ -97,7 +97,7 @@ impl Sessions {
         let began = Instant::now();
         for number in 0..agents {
             let node = home.unwrap_or_else(|| node_of(number, agents, nodes.len()));
-            let group = at_node[node] / PER_CONNECTION;
+            let group = at_node[node] / SESSIONS_PER_CONNECTION;
             at_node[node] += 1;
             let client = match connections.get(&(node, group)) {
                 Some(client) => client.clone(),
@@ -142,12 +142,12 @@ impl Sessions {
         let mut missing: HashSet<usize> = (0..agents as usize).collect();
         let mut last = tr!("nobody logged in").to_owned();
         while !missing.is_empty() {
-            match timeout(LOG_IN_STALLED_AFTER, self.reports.recv()).await {
-                Ok(Some((agent, Report::Ready))) => {
+            match timeout(LOG_IN_STALL_TIMEOUT, self.reports.recv()).await {
+                Ok(Some((agent, SessionUpdate::Ready))) => {
                     missing.remove(&agent);
                 }
-                Ok(Some((_, Report::Broken(why)))) => last = received(&why).into_owned(),
-                Ok(Some((_, Report::Answered { result, .. }))) => {
+                Ok(Some((_, SessionUpdate::Broken(why)))) => last = received(&why).into_owned(),
+                Ok(Some((_, SessionUpdate::Answered { result, .. }))) => {
                     if let Err(error) = result {
                         last = received(&error.to_string()).into_owned();
                     }
@@ -171,7 +171,7 @@ impl Sessions {
     }
 
     /// Waits until all agents of a killed node are ready on other nodes. Returns the elapsed time.
-    pub(super) async fn come_back(
+    pub(super) async fn wait_for_reconnect(
         &mut self,
         agents: u64,
         progress: &mut Progress<'_>,
@@ -181,14 +181,14 @@ impl Sessions {
         Ok(killed.elapsed())
     }
 
-    fn reported(&mut self, agent: usize, report: Report) -> u64 {
+    fn on_session_update(&mut self, agent: usize, report: SessionUpdate) -> u64 {
         match report {
-            Report::Ready => 0,
-            Report::Broken(_) => {
+            SessionUpdate::Ready => 0,
+            SessionUpdate::Broken(_) => {
                 self.broken += 1;
                 0
             }
-            Report::Answered { result, latency, over } => {
+            SessionUpdate::Answered { result, latency, over } => {
                 let committed = result.is_ok();
                 self.counts.result(result, latency);
                 match self.mode {
@@ -219,7 +219,7 @@ impl Sessions {
         let _ = self.orders[agent].send(due);
     }
 
-    fn heard(&mut self, news: IngressNews) -> u64 {
+    fn on_ingress_event(&mut self, news: IngressNews) -> u64 {
         let IngressNews::Answered { tag, command, result } = news else { return 0 };
         let Some(due) = self.arrivals.remove(&tag) else { return 0 };
         let failed = result.is_err();
@@ -260,12 +260,12 @@ impl Load for Sessions {
 
     async fn next(&mut self) -> Result<u64, Failure> {
         tokio::select! {
-            news = self.edge.next() => Ok(self.heard(news)),
+            news = self.edge.next() => Ok(self.on_ingress_event(news)),
             report = self.reports.recv() => match report {
                 Some((agent, report)) => {
-                    let mut done = self.reported(agent, report);
+                    let mut done = self.on_session_update(agent, report);
                     while let Ok((agent, report)) = self.reports.try_recv() {
-                        done += self.reported(agent, report);
+                        done += self.on_session_update(agent, report);
                     }
                     Ok(done)
                 }
@@ -302,7 +302,7 @@ async fn work(
     number: usize,
     mut desktop: Desktop,
     mut orders: mpsc::UnboundedReceiver<Instant>,
-    to: mpsc::UnboundedSender<(usize, Report)>,
+    to: mpsc::UnboundedSender<(usize, SessionUpdate)>,
 ) {
     // In-flight requests, each with its send time and the contact it completes.
     let mut asked: HashMap<u64, (Instant, Option<String>)> = HashMap::new();
@@ -328,12 +328,12 @@ async fn work(
                 is_ready = true;
                 desktop.ask(Request::Ready(Ready {}));
                 for item in all.items {
-                    offered(&mut desktop, &mut asked, item);
+                    on_offer(&mut desktop, &mut asked, item);
                 }
                 continue;
             }
             DesktopNews::Changed { item, .. } => {
-                offered(&mut desktop, &mut asked, item);
+                on_offer(&mut desktop, &mut asked, item);
                 continue;
             }
             DesktopNews::Answered { tag, request, result } => match asked.remove(&tag) {
@@ -351,17 +351,19 @@ async fn work(
                         ask(&mut desktop, &mut asked, Work::Complete(complete), Some(contact));
                     }
                     let latency = since.elapsed();
-                    Report::Answered { result: result.map(drop), latency, over }
+                    SessionUpdate::Answered { result: result.map(drop), latency, over }
                 }
                 None => match result {
-                    Ok(_) => Report::Ready,
-                    Err(error) => Report::Broken(error.to_string()),
+                    Ok(_) => SessionUpdate::Ready,
+                    Err(error) => SessionUpdate::Broken(error.to_string()),
                 },
             },
-            DesktopNews::Broken { endpoint, why } => Report::Broken(format!("{endpoint}: {why}")),
+            DesktopNews::Broken { endpoint, why } => {
+                SessionUpdate::Broken(format!("{endpoint}: {why}"))
+            }
             DesktopNews::Over { why, .. } => {
                 desktop.reopen();
-                Report::Broken(why.as_str_name().to_owned())
+                SessionUpdate::Broken(why.as_str_name().to_owned())
             }
             DesktopNews::Gone { .. } | DesktopNews::Standing { .. } => continue,
         };
@@ -371,7 +373,7 @@ async fn work(
     }
 }
 
-fn offered(
+fn on_offer(
     desktop: &mut Desktop,
     asked: &mut HashMap<u64, (Instant, Option<String>)>,
     item: proto::api::v1::desktop_event::Item,
@@ -405,13 +407,14 @@ async fn endpoints(testbed: &Testbed) -> Result<Vec<(SiteId, usize)>, Failure> {
     for (site, node) in &testbed.nodes {
         for at in 0..operator.nodes().count() {
             let Some(channel) = operator.node(at) else { continue };
-            let answer = Client::cluster_at(channel).await.map_err(|error| no_cluster(&error))?;
+            let answer =
+                Client::cluster_at(channel).await.map_err(|error| cluster_failure(&error))?;
             if answer.freshness.is_some_and(|says| NodeId(says.node) == *node) {
                 found.push((site.clone(), at));
             }
         }
     }
-    if found.is_empty() { Err(no_cluster(&ClientError::NoEndpoint)) } else { Ok(found) }
+    if found.is_empty() { Err(cluster_failure(&ClientError::NoEndpoint)) } else { Ok(found) }
 }
 
 /// Returns all node endpoints, starting at `first`.

@@ -21,7 +21,7 @@ use tonic::transport::Channel;
 use tonic::{Response, Status};
 
 use super::failures::broken;
-use crate::testbed::{Testbed, no_cluster};
+use crate::testbed::{Testbed, cluster_failure};
 
 /// Calls in flight per connection. A node accepts 256.
 const CALLS_PER_CONNECTION: u64 = 128;
@@ -56,7 +56,8 @@ impl Transport {
         let (to, outcomes) = mpsc::unbounded_channel();
         let mut streams = Vec::new();
         for _ in 0..in_flight.div_ceil(IN_FLIGHT_MAX as u64).max(1) {
-            let channel = client.node(node).ok_or_else(|| no_cluster(&ClientError::NoEndpoint))?;
+            let channel =
+                client.node(node).ok_or_else(|| cluster_failure(&ClientError::NoEndpoint))?;
             let stream = CommandStream::open(channel).await.map_err(|error| broken(&error))?;
             let (sink, mut answers) = stream.split();
             let to = to.clone();
@@ -84,7 +85,7 @@ impl Transport {
         let count = in_flight.div_ceil(CALLS_PER_CONNECTION).max(1);
         let connection = |_| {
             let channel = testbed.connect(identity)?.node(node);
-            channel.ok_or_else(|| no_cluster(&ClientError::NoEndpoint))
+            channel.ok_or_else(|| cluster_failure(&ClientError::NoEndpoint))
         };
         let connections: Result<_, _> = (0..count).map(connection).collect();
         Ok(Self::Calls { connections: connections?, under_way: FuturesUnordered::new() })

@@ -21,7 +21,7 @@ use tokio::time::Instant;
 use super::board::Board;
 use super::dice::Dice;
 use super::edge::{CUSTOMER_ENDS, HOLD, TALK_MS, WRAP_UP_MS};
-use super::reach::Reach;
+use super::reach::Reachability;
 use super::shared_state::{Phase, SharedState};
 
 /// Request timeout, long enough to span elections and node failures.
@@ -29,46 +29,46 @@ const PATIENCE: Duration = Duration::from_secs(30);
 /// Range of the time to answer, in milliseconds.
 const ANSWER_MS: (u64, u64) = (400, 1_200);
 /// Fractions of offers that agents decline and miss (RONA).
-const DECLINES: f64 = 0.02;
-const LETS_RING: f64 = 0.015;
+const DECLINE_RATE: f64 = 0.02;
+const MISS_RATE: f64 = 0.015;
 /// Fraction of contacts followed by a break, and the range of its length in milliseconds.
-const BREAKS: f64 = 0.03;
+const BREAK_RATE: f64 = 0.03;
 const BREAK_MS: (u64, u64) = (3_000, 6_000);
 /// Delay before going ready after login and after a missed offer, in milliseconds.
 const READY_MS: (u64, u64) = (50, 400);
-const BACK_MS: (u64, u64) = (1_000, 2_500);
+const READY_AFTER_MISS_MS: (u64, u64) = (1_000, 2_500);
 /// How long an agent waits past the planned end for the customer to hang up.
-const CUSTOMER_LATE: Duration = Duration::from_secs(3);
+const HANG_UP_GRACE: Duration = Duration::from_secs(3);
 /// Retry delay for a failed action.
-const AGAIN: Duration = Duration::from_secs(1);
+const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// How often an agent logged in elsewhere checks whether the home site is back.
-const LOOK_HOME: Duration = Duration::from_secs(1);
+const HOME_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// Default talk and wrap-up times, for contacts that do not specify them.
 const TALK: Duration = Duration::from_secs(3);
 const WRAP_UP: Duration = Duration::from_secs(1);
 /// Timeout for finishing all work and logging out.
-const LEAVE: Duration = Duration::from_secs(10);
+const LOG_OUT_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The configuration of a simulated agent.
 pub struct AgentPlan {
     pub agent: String,
     /// The reachable nodes, home site first.
-    pub reach: Reach,
+    pub reach: Reachability,
     /// The random number generator.
     pub dice: Dice,
 }
 
 #[derive(Clone, Debug, PartialEq)]
-enum Act {
+enum AgentTimer {
     Ready,
     OpenMedium(i32),
-    LookHome,
+    CheckHomeSite,
     LogOut,
-    Do(String, u64, Deed),
+    Do(String, u64, ContactAction),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-enum Deed {
+enum ContactAction {
     Accept,
     Decline,
     Hold,
@@ -90,12 +90,12 @@ struct Work {
 
 pub struct Agent {
     agent: String,
-    reach: Reach,
+    reach: Reachability,
     /// The site of each endpoint.
     sites: Vec<String>,
     desktop: Desktop,
     work: BTreeMap<String, Work>,
-    timeline: Timeline<Act>,
+    timeline: Timeline<AgentTimer>,
     dice: Dice,
     shared: Arc<SharedState>,
     board: watch::Receiver<Arc<Board>>,
@@ -133,14 +133,14 @@ impl Agent {
         let mut leave_by = None;
         while !self.is_gone {
             if leave_by.is_none() && *phase.borrow_and_update() >= Phase::Closing {
-                leave_by = Some(Instant::now() + LEAVE);
+                leave_by = Some(Instant::now() + LOG_OUT_TIMEOUT);
                 self.leave();
             }
             if leave_by.is_some_and(|by| by <= Instant::now()) {
                 return;
             }
             tokio::select! {
-                news = self.desktop.next() => self.handle_news(news),
+                news = self.desktop.next() => self.on_desktop_event(news),
                 () = self.reach.changed() => self.go_over(),
                 () = self.timeline.wait() => {
                     if let Some(act) = self.timeline.due(Instant::now()) {
@@ -162,20 +162,20 @@ impl Agent {
     fn go_over(&mut self) {
         // Drain pending events from the old nodes, which belong to a different log.
         while let Some(news) = self.desktop.next().now_or_never() {
-            self.handle_news(news);
+            self.on_desktop_event(news);
         }
         let endpoints = self.reach.go_over();
         self.sites = sites_of(&endpoints);
         self.desktop.go_over(endpoints);
     }
 
-    fn note_in(&mut self, after: Duration, act: Act) {
+    fn schedule_in(&mut self, after: Duration, act: AgentTimer) {
         self.timeline.note(Instant::now() + after, act);
     }
 
-    fn note_between(&mut self, (low, high): (u64, u64), act: Act) {
+    fn schedule_between(&mut self, (low, high): (u64, u64), act: AgentTimer) {
         let after = self.dice.between(low, high);
-        self.note_in(after, act);
+        self.schedule_in(after, act);
     }
 
     fn ask(&mut self, request: Request) {
@@ -187,25 +187,25 @@ impl Agent {
 
     // -- Agent actions ----------------------------------------------------------------------------
 
-    fn act(&mut self, act: Act) {
+    fn act(&mut self, act: AgentTimer) {
         match act {
-            Act::Ready => self.ask(Request::Ready(Ready {})),
-            Act::OpenMedium(medium) => self.ask(Request::OpenMedium(medium)),
-            Act::LookHome => self.look_home(),
-            Act::LogOut => self.log_out_if_free(),
-            Act::Do(contact, token, deed) => self.take_on(contact, token, deed),
+            AgentTimer::Ready => self.ask(Request::Ready(Ready {})),
+            AgentTimer::OpenMedium(medium) => self.ask(Request::OpenMedium(medium)),
+            AgentTimer::CheckHomeSite => self.check_home_site(),
+            AgentTimer::LogOut => self.log_out_if_idle(),
+            AgentTimer::Do(contact, token, deed) => self.perform_action(contact, token, deed),
         }
     }
 
-    fn take_on(&mut self, contact: String, token: u64, deed: Deed) {
+    fn perform_action(&mut self, contact: String, token: u64, deed: ContactAction) {
         let Some(work) = self.work.get(&contact).filter(|work| work.token == token) else { return };
         // The offer or conversation for which the action was scheduled may have ended.
         let fits = match deed {
-            Deed::Accept | Deed::Decline => work.stage == Stage::Offered,
-            Deed::Hold => work.stage == Stage::Connected,
-            Deed::Retrieve => work.stage == Stage::Held,
-            Deed::End => matches!(work.stage, Stage::Connected | Stage::Held),
-            Deed::Complete => {
+            ContactAction::Accept | ContactAction::Decline => work.stage == Stage::Offered,
+            ContactAction::Hold => work.stage == Stage::Connected,
+            ContactAction::Retrieve => work.stage == Stage::Held,
+            ContactAction::End => matches!(work.stage, Stage::Connected | Stage::Held),
+            ContactAction::Complete => {
                 matches!(work.stage, Stage::Connected | Stage::Held | Stage::WrapUp)
             }
         };
@@ -213,12 +213,12 @@ impl Agent {
             return;
         }
         let command = match deed {
-            Deed::Accept => Command::Accept(Accept { contact, token }),
-            Deed::Decline => Command::Decline(Decline { contact, token }),
-            Deed::Hold => Command::Hold(Hold { contact, token }),
-            Deed::Retrieve => Command::Retrieve(Retrieve { contact, token }),
-            Deed::End => Command::End(End { contact, token }),
-            Deed::Complete => {
+            ContactAction::Accept => Command::Accept(Accept { contact, token }),
+            ContactAction::Decline => Command::Decline(Decline { contact, token }),
+            ContactAction::Hold => Command::Hold(Hold { contact, token }),
+            ContactAction::Retrieve => Command::Retrieve(Retrieve { contact, token }),
+            ContactAction::End => Command::End(End { contact, token }),
+            ContactAction::Complete => {
                 let disposition = Some("done".to_owned());
                 Command::Complete(Complete { contact, token, disposition, resolved: Some(true) })
             }
@@ -230,29 +230,29 @@ impl Agent {
     fn plan(&mut self, contact: &str) {
         let Some(work) = self.work.get(contact).cloned() else { return };
         let token = work.token;
-        let act = |deed| Act::Do(contact.to_owned(), token, deed);
+        let act = |deed| AgentTimer::Do(contact.to_owned(), token, deed);
         if self.is_leaving {
-            return self.let_go(contact);
+            return self.complete_contact(contact);
         }
         match work.stage {
             Stage::Offered => {
                 let chance = self.dice.unit();
-                if chance < LETS_RING {
+                if chance < MISS_RATE {
                     return;
                 }
-                let declines = chance < LETS_RING + DECLINES;
-                let deed = if declines { Deed::Decline } else { Deed::Accept };
-                self.note_between(ANSWER_MS, act(deed));
+                let declines = chance < MISS_RATE + DECLINE_RATE;
+                let deed = if declines { ContactAction::Decline } else { ContactAction::Accept };
+                self.schedule_between(ANSWER_MS, act(deed));
             }
             Stage::Connected => {
-                let late = if work.customer_ends { CUSTOMER_LATE } else { Duration::ZERO };
-                self.note_in(work.talk + late, act(Deed::End));
+                let late = if work.customer_ends { HANG_UP_GRACE } else { Duration::ZERO };
+                self.schedule_in(work.talk + late, act(ContactAction::End));
                 if work.hold {
-                    self.note_in(work.talk / 3, act(Deed::Hold));
-                    self.note_in(work.talk * 2 / 3, act(Deed::Retrieve));
+                    self.schedule_in(work.talk / 3, act(ContactAction::Hold));
+                    self.schedule_in(work.talk * 2 / 3, act(ContactAction::Retrieve));
                 }
             }
-            Stage::WrapUp => self.note_in(work.wrap_up, act(Deed::Complete)),
+            Stage::WrapUp => self.schedule_in(work.wrap_up, act(ContactAction::Complete)),
             Stage::Unspecified | Stage::Accepted | Stage::Held => {}
         }
     }
@@ -262,19 +262,19 @@ impl Agent {
         self.is_leaving = true;
         self.timeline.clear();
         for contact in self.work.keys().cloned().collect::<Vec<_>>() {
-            self.let_go(&contact);
+            self.complete_contact(&contact);
         }
-        self.log_out_if_free();
+        self.log_out_if_idle();
     }
 
-    fn let_go(&mut self, contact: &str) {
+    fn complete_contact(&mut self, contact: &str) {
         let Some(work) = self.work.get(contact) else { return };
         if matches!(work.stage, Stage::Connected | Stage::Held | Stage::WrapUp) {
-            self.take_on(contact.to_owned(), work.token, Deed::Complete);
+            self.perform_action(contact.to_owned(), work.token, ContactAction::Complete);
         }
     }
 
-    fn log_out_if_free(&mut self) {
+    fn log_out_if_idle(&mut self) {
         let is_free = |work: &Work| matches!(work.stage, Stage::Offered | Stage::Accepted);
         if self.is_leaving && self.work.values().all(is_free) && self.desktop.endpoint().is_some() {
             self.ask(Request::LogOut(LogOut {}));
@@ -289,7 +289,7 @@ impl Agent {
     }
 
     /// Moves the agent back to the home site between contacts, once that site is in service again.
-    fn look_home(&mut self) {
+    fn check_home_site(&mut self) {
         if self.is_leaving || !self.is_away() {
             return;
         }
@@ -299,31 +299,33 @@ impl Agent {
             let which = (self.dice.unit() * nodes as f64) as usize;
             self.desktop.move_to(which.min(nodes.saturating_sub(1)));
         }
-        self.note_in(LOOK_HOME, Act::LookHome);
+        self.schedule_in(HOME_CHECK_INTERVAL, AgentTimer::CheckHomeSite);
     }
 
     // -- Cluster events ---------------------------------------------------------------------------
 
-    fn handle_news(&mut self, news: DesktopNews) {
+    fn on_desktop_event(&mut self, news: DesktopNews) {
         match news {
-            DesktopNews::Opened { index, all, .. } => self.opened(self.reach.index(index), all),
+            DesktopNews::Opened { index, all, .. } => {
+                self.on_session_opened(self.reach.index(index), all)
+            }
             DesktopNews::Changed { index, item } => {
                 let index = self.reach.index(index);
-                self.still_has(index);
+                self.record_held_contacts(index);
                 self.changed(index, item);
             }
             DesktopNews::Gone { index, gone } => {
                 // Other contacts may be reported gone next, so do not record them in the ledger
                 // here.
-                self.shared.failovers.saw(self.reach.index(index));
+                self.shared.failovers.record_index(self.reach.index(index));
                 if self.work.get(&gone.contact).is_some_and(|work| work.token == gone.token) {
                     self.work.remove(&gone.contact);
                 }
-                self.log_out_if_free();
+                self.log_out_if_idle();
             }
             DesktopNews::Standing { index, standing } => {
-                self.still_has(self.reach.index(index));
-                self.stands(&standing);
+                self.record_held_contacts(self.reach.index(index));
+                self.on_state_changed(&standing);
             }
             DesktopNews::Answered { request, result, .. } => self.answered(request, result),
             DesktopNews::Broken { endpoint, why } => {
@@ -338,19 +340,19 @@ impl Agent {
 
     /// Records in the ledger every contact the agent still holds. A session reports removed
     /// contacts first, so the rest are still held at `index`.
-    fn still_has(&self, index: u64) {
-        self.shared.failovers.saw(index);
+    fn record_held_contacts(&self, index: u64) {
+        self.shared.failovers.record_index(index);
         for (contact, work) in &self.work {
             self.shared.ledger.had(contact, work.token, index);
         }
     }
 
-    fn opened(&mut self, index: u64, all: Opened) {
+    fn on_session_opened(&mut self, index: u64, all: Opened) {
         if !self.is_present {
             self.is_present = true;
             self.shared.is_present();
         }
-        self.shared.failovers.saw(index);
+        self.shared.failovers.record_index(index);
         let listed: BTreeMap<_, _> =
             all.items.iter().map(|item| (item.contact.clone(), item.token)).collect();
         self.work.retain(|contact, work| listed.get(contact) == Some(&work.token));
@@ -358,12 +360,12 @@ impl Agent {
             self.changed(index, item);
         }
         if let Some(standing) = all.standing {
-            self.stands(&standing);
+            self.on_state_changed(&standing);
         }
-        if self.is_away() && !self.timeline.any(|act| *act == Act::LookHome) {
-            self.note_in(LOOK_HOME, Act::LookHome);
+        if self.is_away() && !self.timeline.any(|act| *act == AgentTimer::CheckHomeSite) {
+            self.schedule_in(HOME_CHECK_INTERVAL, AgentTimer::CheckHomeSite);
         }
-        self.log_out_if_free();
+        self.log_out_if_idle();
     }
 
     fn changed(&mut self, index: u64, item: Item) {
@@ -388,16 +390,22 @@ impl Agent {
         self.work.insert(contact.clone(), work);
         if is_new && stage == Stage::Held {
             // The session that put the contact on hold is gone.
-            self.note_in(AGAIN, Act::Do(contact.clone(), token, Deed::Retrieve));
-            self.note_in(AGAIN + TALK, Act::Do(contact.clone(), token, Deed::End));
+            self.schedule_in(
+                RETRY_DELAY,
+                AgentTimer::Do(contact.clone(), token, ContactAction::Retrieve),
+            );
+            self.schedule_in(
+                RETRY_DELAY + TALK,
+                AgentTimer::Do(contact.clone(), token, ContactAction::End),
+            );
         }
         match (stage, auto_answer) {
-            (Stage::Offered, true) => self.take_on(contact, token, Deed::Accept),
+            (Stage::Offered, true) => self.perform_action(contact, token, ContactAction::Accept),
             // The next action was already scheduled on connection.
             (Stage::Connected, _) if was_held => {}
             _ => self.plan(&contact),
         }
-        self.log_out_if_free();
+        self.log_out_if_idle();
     }
 
     fn offered(&self, contact: &str, index: u64) {
@@ -408,28 +416,28 @@ impl Agent {
         }
     }
 
-    fn stands(&mut self, standing: &Standing) {
+    fn on_state_changed(&mut self, standing: &Standing) {
         if self.is_leaving {
             return;
         }
         let presence = standing.presence.as_ref().and_then(|presence| presence.presence.as_ref());
         if let Some(Presence::NotReady(why)) = presence
-            && !self.timeline.any(|act| *act == Act::Ready)
+            && !self.timeline.any(|act| *act == AgentTimer::Ready)
         {
             match &why.reason {
-                Some(Reason::LoggedIn(_)) => self.note_between(READY_MS, Act::Ready),
+                Some(Reason::LoggedIn(_)) => self.schedule_between(READY_MS, AgentTimer::Ready),
                 Some(Reason::Rona(_) | Reason::PhoneOff(_)) => {
-                    self.note_between(BACK_MS, Act::Ready);
+                    self.schedule_between(READY_AFTER_MISS_MS, AgentTimer::Ready);
                 }
-                Some(Reason::Said(_)) => self.note_between(BREAK_MS, Act::Ready),
+                Some(Reason::Said(_)) => self.schedule_between(BREAK_MS, AgentTimer::Ready),
                 // Ended by the supervisor or by the end of the agent's other call.
                 Some(Reason::Supervisor(_) | Reason::OtherCall(_)) | None => {}
             }
         }
         for medium in &standing.closed_media {
-            let act = Act::OpenMedium(*medium);
+            let act = AgentTimer::OpenMedium(*medium);
             if !self.timeline.any(|noted| *noted == act) {
-                self.note_between(BACK_MS, act);
+                self.schedule_between(READY_AFTER_MISS_MS, act);
             }
         }
     }
@@ -439,17 +447,17 @@ impl Agent {
             Ok(done) => Some(self.reach.index(done.index)),
             Err(_) => None,
         };
-        self.shared.failovers.saw(index.unwrap_or(0));
+        self.shared.failovers.record_index(index.unwrap_or(0));
         let Request::Work(stored::WorkCommand { command: Some(command) }) = request else {
             if let (Request::LogOut(_), Err(_)) = (&request, &result)
                 && self.is_leaving
             {
                 // Finish any remaining contacts first.
                 for contact in self.work.keys().cloned().collect::<Vec<_>>() {
-                    self.let_go(&contact);
+                    self.complete_contact(&contact);
                 }
                 // If there are none, only the response was lost.
-                self.note_in(AGAIN, Act::LogOut);
+                self.schedule_in(RETRY_DELAY, AgentTimer::LogOut);
             }
             return;
         };
@@ -471,19 +479,21 @@ impl Agent {
                 let contact = contact.clone();
                 if self.work.get(&contact).is_some_and(|work| work.token == token) {
                     let deed = match command {
-                        Command::Accept(_) => Deed::Accept,
-                        Command::Complete(_) => Deed::Complete,
-                        Command::Retrieve(_) => Deed::Retrieve,
-                        Command::End(_) => Deed::End,
+                        Command::Accept(_) => ContactAction::Accept,
+                        Command::Complete(_) => ContactAction::Complete,
+                        Command::Retrieve(_) => ContactAction::Retrieve,
+                        Command::End(_) => ContactAction::End,
                         // A failed hold is not retried; the conversation continues.
                         _ => return,
                     };
-                    self.note_in(AGAIN, Act::Do(contact, token, deed));
+                    self.schedule_in(RETRY_DELAY, AgentTimer::Do(contact, token, deed));
                 }
                 return;
             }
         }
-        if matches!(command, Command::Complete(_)) && !self.is_leaving && self.dice.happens(BREAKS)
+        if matches!(command, Command::Complete(_))
+            && !self.is_leaving
+            && self.dice.happens(BREAK_RATE)
         {
             self.ask(Request::NotReady(NotReady { reason: "coffee".to_owned() }));
         }
@@ -520,7 +530,7 @@ mod tests {
     use super::*;
 
     fn desk() -> Agent {
-        let reach = Reach::new("kyiv", Vec::new(), watch::channel(None).1);
+        let reach = Reachability::new("kyiv", Vec::new(), watch::channel(None).1);
         let plan = AgentPlan { agent: "olena".into(), reach, dice: Dice::new(1, 1) };
         let (_, board) = watch::channel(Arc::default());
         Agent::new(plan, Arc::default(), board)
@@ -548,7 +558,7 @@ mod tests {
         assert!(!desk.timeline.any(|_| true), "it is not closing time");
         desk.leave();
         nothing_came_of(&mut desk, Request::LogOut(LogOut {}));
-        assert!(desk.timeline.any(|act| *act == Act::LogOut));
+        assert!(desk.timeline.any(|act| *act == AgentTimer::LogOut));
     }
 
     #[test]
@@ -564,6 +574,8 @@ mod tests {
         let mut desk = in_conversation();
         let end = Command::End(End { contact: "c1".into(), token: 7 });
         nothing_came_of(&mut desk, work(end));
-        assert!(desk.timeline.any(|act| *act == Act::Do("c1".into(), 7, Deed::End)));
+        assert!(
+            desk.timeline.any(|act| *act == AgentTimer::Do("c1".into(), 7, ContactAction::End))
+        );
     }
 }

@@ -16,19 +16,19 @@ use tonic::transport::Channel;
 use super::shared_state::{Phase, reached};
 
 /// Polling interval.
-const EVERY: Duration = Duration::from_millis(200);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// Timeout for a node's response.
 const TIMEOUT: Duration = Duration::from_millis(500);
 
 /// One node's response.
 #[derive(Clone, Debug)]
-pub struct NodeSaid {
+pub struct NodeResponse {
     pub freshness: api::Freshness,
     /// The cluster as this node sees it.
     pub cluster: api::ClusterStatus,
 }
 
-impl NodeSaid {
+impl NodeResponse {
     /// Returns the applied index and state hash, or `None` if the node has halted.
     pub fn state(&self) -> Option<(u64, &str)> {
         let Self { freshness, cluster } = self;
@@ -40,14 +40,14 @@ impl NodeSaid {
 #[derive(Clone, Debug, Default)]
 pub struct Board {
     /// Responses by node. Unresponsive nodes are absent.
-    pub nodes: BTreeMap<u64, NodeSaid>,
+    pub nodes: BTreeMap<u64, NodeResponse>,
     /// The queues, read from the most up-to-date node.
     pub queues: Vec<api::QueueStatus>,
 }
 
 impl Board {
     /// Returns the response of the most up-to-date node.
-    pub fn best(&self) -> Option<&NodeSaid> {
+    pub fn best(&self) -> Option<&NodeResponse> {
         let said = self.nodes.values().filter(|said| said.freshness.halted.is_none());
         said.max_by_key(|said| (said.freshness.applied, said.freshness.term))
     }
@@ -103,7 +103,7 @@ impl Readers {
             let mut reader = reader.clone();
             let answer = timeout(TIMEOUT, reader.get_cluster(request)).await;
             let api::GetClusterResponse { freshness, cluster } = answer.ok()?.ok()?.into_inner();
-            Some((node, NodeSaid { freshness: freshness?, cluster: cluster? }))
+            Some((node, NodeResponse { freshness: freshness?, cluster: cluster? }))
         });
         // A node with a missing, late or incomplete response is shown as unreachable.
         let nodes: BTreeMap<_, _> = join_all(asked).await.into_iter().flatten().collect();
@@ -127,7 +127,7 @@ pub(super) async fn watch_nodes(
     board: watch::Sender<Arc<Board>>,
     mut phase: watch::Receiver<Phase>,
 ) {
-    let mut ticks = interval(EVERY);
+    let mut ticks = interval(POLL_INTERVAL);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
         tokio::select! {

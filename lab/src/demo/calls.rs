@@ -16,10 +16,10 @@ pub(super) const PREFIX: &str = "phone";
 
 /// Real calls and their pending messages.
 #[derive(Default)]
-pub struct Calls(Mutex<Book>);
+pub struct Calls(Mutex<CallsState>);
 
 #[derive(Default)]
-struct Book {
+struct CallsState {
     count: u64,
     /// Active calls by contact id.
     calls: BTreeMap<String, Call>,
@@ -37,21 +37,21 @@ impl Calls {
     pub fn happened(&self, ContactEvent { contact, event }: ContactEvent) {
         let is_call = contact.strip_prefix(PREFIX).is_some_and(|rest| rest.starts_with('-'));
         if let (true, Some(event)) = (is_call, event) {
-            self.book().happened(contact, event);
+            self.lock_state().happened(contact, event);
         }
     }
 
     /// Drains the pending messages, with their times.
     pub fn news(&self) -> Vec<(Instant, String)> {
-        mem::take(&mut self.book().news)
+        mem::take(&mut self.lock_state().news)
     }
 
-    fn book(&self) -> MutexGuard<'_, Book> {
+    fn lock_state(&self) -> MutexGuard<'_, CallsState> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl Book {
+impl CallsState {
     fn happened(&mut self, contact: String, event: Event) {
         if let Event::Enqueued(_) = event {
             self.count += 1;
@@ -67,7 +67,7 @@ impl Book {
                 return;
             }
             Event::Connected(connected) => {
-                let (agent, city) = (name(&connected.agent), name(&call.city));
+                let (agent, city) = (capitalise(&connected.agent), capitalise(&call.city));
                 let time = seconds(connected.waited_ms);
                 tr!("{agent} in {city} answered after {time}", agent, city, time)
             }
@@ -91,7 +91,7 @@ impl Book {
 }
 
 /// Capitalises an agent or site id for display.
-fn name(id: &str) -> String {
+fn capitalise(id: &str) -> String {
     let mut letters = id.chars();
     letters.next().map_or(String::new(), |first| first.to_uppercase().chain(letters).collect())
 }

@@ -17,7 +17,7 @@ use tonic::transport::Channel;
 use super::shared_state::{Phase, SharedState, reached};
 
 /// Delay before trying the next node.
-const PAUSE: Duration = Duration::from_millis(100);
+const RETRY_DELAY: Duration = Duration::from_millis(100);
 
 /// Records events until the run ends. If a node fails, the watch resumes on another without missing
 /// events.
@@ -32,7 +32,7 @@ pub(super) async fn keep(
             for channel in &channels {
                 let why = follow(channel.clone(), &mut after, &shared).await;
                 shared.trouble(tr!("a watch ended: {why}", why));
-                sleep(PAUSE).await;
+                sleep(RETRY_DELAY).await;
             }
         }
     };
@@ -61,7 +61,7 @@ async fn follow(channel: Channel, after: &mut Option<api::Token>, shared: &Share
         match news {
             Some(News::Entry(entry)) => {
                 for event in entry.events {
-                    note(shared, index, event);
+                    record_event(shared, index, event);
                 }
             }
             Some(News::Ended(ended)) => {
@@ -77,7 +77,7 @@ async fn follow(channel: Channel, after: &mut Option<api::Token>, shared: &Share
     }
 }
 
-fn note(shared: &SharedState, index: u64, event: stored::Event) {
+fn record_event(shared: &SharedState, index: u64, event: stored::Event) {
     use stored::event::Event;
     match event.event {
         Some(Event::Contact(event)) => shared.calls.happened(event),

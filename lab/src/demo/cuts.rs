@@ -23,19 +23,19 @@ use proto::stored::v1 as stored;
 use tokio::time::{Instant, MissedTickBehavior, interval, timeout};
 
 use super::args::Target;
-use super::floor::{CALL, FloorError};
-use super::kills::{Killer, LEADER_WITHIN, tell_console};
+use super::floor::{FloorError, RPC_TIMEOUT};
+use super::kills::{Killer, LEADER_WITHIN, publish_narration};
 use super::plan;
 use super::reach::CutOff;
 use super::shared_state::Phase;
 use crate::decimal::decimal;
 
 /// Duration of the partition.
-const CUT_FOR: Millis = Millis::seconds(40);
+const PARTITION_DURATION: Millis = Millis::seconds(40);
 /// Polling interval and timeout for the site's nodes.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// A node that has reached a leader this recently is not partitioned.
-const HEARD_MS: u64 = 3_000;
+const LEADER_CONTACT_MS_MAX: u64 = 3_000;
 /// The reason recorded in the audit log.
 const REASON: Option<&str> = Some("demonstration");
 
@@ -54,7 +54,7 @@ pub struct Alone {
 }
 
 /// The state of an ongoing partition.
-struct Absence<'a> {
+struct PartitionState<'a> {
     badge: &'a Identity,
     /// A client for the site's own nodes.
     client: Client,
@@ -71,12 +71,12 @@ impl Killer {
     pub async fn cut(&self, target: &Target) {
         let city = match target {
             Target::City(city) => Some(city.clone()),
-            Target::Leader => timeout(LEADER_WITHIN, self.leader_city(true)).await.ok().flatten(),
+            Target::Leader => timeout(LEADER_WITHIN, self.leader_site(true)).await.ok().flatten(),
         };
         let Some(city) = city else {
             return self.shared.tell(tr!("there is no leader whose city could be cut off").into());
         };
-        let number = self.next_story();
+        let number = self.next_narration_id();
         if let Err(error) = self.isolate(&city, number).await {
             let why = error.to_string();
             self.say(number, &city, tr!("{city} was not cut off: {why}", city, why), true);
@@ -86,25 +86,25 @@ impl Killer {
     /// Reports the site's progress, both to the console and in headless output.
     fn say(&self, number: u64, city: &str, words: String, is_over: bool) {
         self.shared.tell(words.clone());
-        tell_console(&self.story, Story { number, site: city.to_owned(), words, is_over });
+        publish_narration(&self.story, Story { number, site: city.to_owned(), words, is_over });
     }
 
     async fn isolate(&self, city: &str, number: u64) -> Result<(), FloorError> {
-        self.let_serve(city, true).await?;
+        self.set_island_mode(city, true).await?;
         // Publish this first, or the site's clients would fail over to another site when the drill
         // begins.
         self.cut_off.send_replace(Some(CutOff { city: city.to_owned(), island: None }));
         // From here on, shutdown waits for the partition to end.
-        let is_late = *self.phase.borrow() >= Phase::Mending;
-        let done = if is_late { Ok(()) } else { self.be_away(city, number).await };
+        let is_late = *self.phase.borrow() >= Phase::Healing;
+        let done = if is_late { Ok(()) } else { self.run_partition(city, number).await };
         self.cut_off.send_replace(None);
-        self.let_serve(city, false).await?;
+        self.set_island_mode(city, false).await?;
         done
     }
 
     /// Enables or disables island mode for a site.
-    async fn let_serve(&self, city: &str, serves: bool) -> Result<(), FloorError> {
-        let commands = plan::serve_alone(city, serves);
+    async fn set_island_mode(&self, city: &str, serves: bool) -> Result<(), FloorError> {
+        let commands = plan::island_mode_commands(city, serves);
         for command in commands.map_err(|error| FloorError::Centre(error.to_string()))? {
             let done = self.client.administer(&command, REASON).await;
             let what = tr!("the contact centre was not configured");
@@ -113,21 +113,21 @@ impl Killer {
         Ok(())
     }
 
-    async fn be_away(&self, city: &str, number: u64) -> Result<(), FloorError> {
+    async fn run_partition(&self, city: &str, number: u64) -> Result<(), FloorError> {
         let Some(badge) = self.badges.edge(city) else { return Ok(()) };
         let near = self.addresses.iter().filter(|node| node.site == city);
         let near: Vec<_> = near.map(|node| node.endpoint.clone()).collect();
         let not_reached =
             |error| FloorError::Client { what: tr!("the cluster cannot be talked to"), error };
-        let client = Client::new(badge, &near, CALL).map_err(not_reached)?;
+        let client = Client::new(badge, &near, RPC_TIMEOUT).map_err(not_reached)?;
         let drill = self.begin_drill(city).await?;
         let began = Instant::now();
-        let cut_off_at = self.shared.failovers.since_began(began);
+        let cut_off_at = self.shared.failovers.since_start(began);
         self.say(number, city, tr!("{city} is cut off: its callers wait", city), false);
         let alone = Alone { site: city.to_owned(), cut_off_at, ..Alone::default() };
         let mut absence =
-            Absence { badge, client, began, side: Side::Cluster, alone, story: number };
-        self.see_through(&mut absence, drill).await.map_err(not_reached)?;
+            PartitionState { badge, client, began, side: Side::Cluster, alone, story: number };
+        self.follow_partition(&mut absence, drill).await.map_err(not_reached)?;
         if let Side::Island { epoch, .. } = absence.side
             && let Some(back) = given_back(&absence.client, epoch).await
         {
@@ -152,7 +152,7 @@ impl Killer {
         let site = SiteId::new(city).map_err(|why| FloorError::Centre(why.to_string()))?;
         let plan = DrillPlan {
             scenario: Scenario::SiteLoss { site },
-            duration: CUT_FOR,
+            duration: PARTITION_DURATION,
             objective: None,
             stop: StopRule::default(),
             overload: true,
@@ -167,7 +167,7 @@ impl Killer {
     }
 
     /// Aborts a drill. Errors are ignored, because the drill also ends by itself.
-    async fn end_drill(&self, drill: Option<DrillId>) {
+    async fn abort_drill(&self, drill: Option<DrillId>) {
         if let (Some(drill), Ok(why)) = (drill, Label::new("the demonstration ends")) {
             let command = DrillCommand::Abort { drill, why }.into();
             drop(self.client.administer(&command, REASON).await);
@@ -175,68 +175,69 @@ impl Killer {
     }
 
     /// Moves the site's clients to its island and back.
-    async fn see_through(
+    async fn follow_partition(
         &self,
-        absence: &mut Absence<'_>,
+        absence: &mut PartitionState<'_>,
         drill: Option<DrillId>,
     ) -> Result<(), ClientError> {
         let mut looks = Looks::new(absence.badge.principal.as_str(), &absence.alone.site, true);
-        let mut until = absence.began + Duration::from_millis(CUT_FOR.0);
-        let mut ticks = interval(LOOK_EVERY);
+        let mut until = absence.began + Duration::from_millis(PARTITION_DURATION.0);
+        let mut ticks = interval(POLL_INTERVAL);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             ticks.tick().await;
             let phase = *self.phase.borrow();
-            if phase >= Phase::Mending && Instant::now() < until {
+            if phase >= Phase::Healing && Instant::now() < until {
                 until = Instant::now();
-                self.end_drill(drill).await;
+                self.abort_drill(drill).await;
             }
             if phase >= Phase::Closing {
                 return Ok(());
             }
-            let answers = absence.client.islands(LOOK_EVERY).await;
-            let is_back = Instant::now() >= until && answers.iter().any(|(_, says)| hears(says));
+            let answers = absence.client.islands(POLL_INTERVAL).await;
+            let is_back =
+                Instant::now() >= until && answers.iter().any(|(_, says)| has_rejoined(says));
             let now_ms = absence.began.elapsed().as_millis() as u64;
             let seen = looks.take(now_ms, answers, None);
             match decide(&seen, &absence.side) {
                 Decision::Stay if absence.side == Side::Cluster && is_back => return Ok(()),
                 Decision::Stay => {}
                 Decision::Leave => return Ok(()),
-                Decision::Go(epoch, address) => self.go_over(absence, epoch, address)?,
+                Decision::Go(epoch, address) => self.switch_to_island(absence, epoch, address)?,
                 Decision::Begin(address) => {
                     match absence.client.begin_island(&address, None).await {
                         Ok(begun) => {
                             let epoch = begun.island.unwrap_or_default().epoch;
-                            self.go_over(absence, epoch, address)?;
+                            self.switch_to_island(absence, epoch, address)?;
                         }
-                        Err(error) => self.try_again(&error),
+                        Err(error) => self.record_transient_error(&error),
                     }
                 }
                 Decision::End(epoch, address) => {
                     match absence.client.end_island(&address, epoch, None).await {
                         Ok(ended) if ended.state() == State::GivenBack => return Ok(()),
                         Ok(_) => {}
-                        Err(error) => self.try_again(&error),
+                        Err(error) => self.record_transient_error(&error),
                     }
                 }
             }
         }
     }
 
-    fn try_again(&self, error: &ClientError) {
+    fn record_transient_error(&self, error: &ClientError) {
         self.shared.trouble(received(&error.to_string()).into_owned());
     }
 
     /// Switches the site's clients to its island.
-    fn go_over(
+    fn switch_to_island(
         &self,
-        absence: &mut Absence<'_>,
+        absence: &mut PartitionState<'_>,
         epoch: u64,
         address: String,
     ) -> Result<(), ClientError> {
         let site = absence.alone.site.clone();
         let identity = absence.badge.on_island(epoch);
-        let island = Client::new(&identity, slice::from_ref(&address), CALL)?;
+        let island = Client::new(&identity, slice::from_ref(&address), RPC_TIMEOUT)?;
         let island = island.nodes().map(|(address, channel)| client::Endpoint {
             site: site.clone(),
             address: address.to_owned(),
@@ -254,13 +255,13 @@ impl Killer {
 }
 
 /// Returns whether a node has rejoined the cluster.
-fn hears(says: &api::GetIslandResponse) -> bool {
-    says.in_service && says.heard_ms.is_some_and(|ago| ago <= HEARD_MS)
+fn has_rejoined(says: &api::GetIslandResponse) -> bool {
+    says.in_service && says.heard_ms.is_some_and(|ago| ago <= LEADER_CONTACT_MS_MAX)
 }
 
 /// Returns the record of a fully merged island, if any node reports one.
 async fn given_back(client: &Client, epoch: u64) -> Option<stored::GivenBack> {
-    let answers = client.islands(LOOK_EVERY).await.into_iter();
+    let answers = client.islands(POLL_INTERVAL).await.into_iter();
     let mut all = answers.flat_map(|(_, says)| says.given_back);
     all.find(|back| back.whole && back.island.as_ref().is_some_and(|island| island.epoch == epoch))
 }

@@ -20,33 +20,33 @@ use tokio::sync::watch;
 use tokio::time::Instant;
 
 use super::dice::Dice;
-use super::plan::YOU;
-use super::reach::Reach;
+use super::plan::USER_AGENT_ID;
+use super::reach::Reachability;
 use super::shared_state::{Phase, SharedState};
 use super::traffic::Customer;
 
 /// Command timeout, long enough to span elections and node failures.
 const PATIENCE: Duration = Duration::from_secs(30);
 /// Number of sites to which the ingress keeps a stream.
-const SITES: usize = 2;
+const CONNECTED_SITES: usize = 2;
 /// Range of the time a PBX takes to bridge a call, in milliseconds.
 const BRIDGE_MS: (u64, u64) = (60, 240);
 /// Fraction of bridge attempts that fail.
-const BRIDGE_FAILS: f64 = 0.01;
+const BRIDGE_FAILURE_RATE: f64 = 0.01;
 /// How long a customer waits for a callback.
 const CALLBACK_PATIENCE: Duration = Duration::from_secs(60);
 /// Range of the talk time with the user in the browser, in milliseconds. Long enough to explore the
 /// workspace.
-const TALK_WITH_YOU_MS: (u64, u64) = (30_000, 60_000);
+const USER_TALK_MS: (u64, u64) = (30_000, 60_000);
 /// Number of distinct customers per site, who call repeatedly.
 const CUSTOMERS: u64 = 200;
 /// Hysteresis for the number of waiting customers: arrivals pause at the end of the range and
 /// resume below its start. A partitioned site is counted separately from the others.
-pub(super) const LINE: Range<usize> = 11..15;
+pub(super) const WAITING_WATERMARKS: Range<usize> = 11..15;
 /// Retry delay for an arrival while arrivals are paused.
-const FULL: Duration = Duration::from_millis(50);
+const PAUSED_RETRY_DELAY: Duration = Duration::from_millis(50);
 /// Timeout for draining in-flight commands at shutdown, equal to the node's command timeout.
-const DRAIN: Duration = Duration::from_secs(10);
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Contact attribute read by the desktop: the talk time in milliseconds.
 pub(super) const TALK_MS: &str = "demo.talk-ms";
@@ -58,29 +58,29 @@ pub(super) const CUSTOMER_ENDS: &str = "demo.customer-ends";
 pub(super) const HOLD: &str = "demo.hold";
 
 /// The configuration of a site's ingress.
-pub struct EdgePlan {
+pub struct IngressPlan {
     pub city: String,
     /// The ingress principal.
     pub name: String,
     /// The reachable nodes.
-    pub reach: Reach,
+    pub reach: Reachability,
     /// The random number generator.
     pub dice: Dice,
 }
 
 /// A customer's state, as known to the ingress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Stage {
+enum CustomerStage {
     Waiting,
     /// The ingress is bridging the customer to the agent of this offer.
     Connecting(u64),
     Talking,
 }
 
-struct Guest {
+struct TrackedCustomer {
     customer: Customer,
     came: Instant,
-    stage: Stage,
+    stage: CustomerStage,
     /// Whether the cluster acknowledged the contact.
     is_in: bool,
     /// Whether the customer has hung up.
@@ -88,9 +88,9 @@ struct Guest {
     called_back: bool,
 }
 
-enum Act {
+enum IngressTimer {
     Arrive,
-    LosePatience(String),
+    PatienceExpired(String),
     Bridge(String, u64),
     HangUp(String),
 }
@@ -98,7 +98,7 @@ enum Act {
 /// A site's running ingress.
 pub struct Edge<A: Iterator> {
     city: String,
-    reach: Reach,
+    reach: Reachability,
     ingress: Ingress,
     arrivals: Peekable<A>,
     /// Time base for arrivals, shifted by every pause.
@@ -106,20 +106,20 @@ pub struct Edge<A: Iterator> {
     /// Whether arrivals are paused because too many customers are waiting.
     is_full: bool,
     is_present: bool,
-    guests: BTreeMap<String, Guest>,
+    guests: BTreeMap<String, TrackedCustomer>,
     /// Customers set aside during island mode, whom only the cluster can serve.
-    left: BTreeMap<String, Guest>,
-    timeline: Timeline<Act>,
+    left: BTreeMap<String, TrackedCustomer>,
+    timeline: Timeline<IngressTimer>,
     dice: Dice,
     shared: Arc<SharedState>,
 }
 
 impl<A: Iterator<Item = Customer> + Send> Edge<A> {
-    pub fn new(plan: EdgePlan, arrivals: A, shared: Arc<SharedState>) -> Self {
-        let EdgePlan { city, name, reach, dice } = plan;
+    pub fn new(plan: IngressPlan, arrivals: A, shared: Arc<SharedState>) -> Self {
+        let IngressPlan { city, name, reach, dice } = plan;
         Self {
             city,
-            ingress: Ingress::new(&name, reach.nodes(), SITES, PATIENCE),
+            ingress: Ingress::new(&name, reach.nodes(), CONNECTED_SITES, PATIENCE),
             reach,
             arrivals: arrivals.peekable(),
             began: Instant::now(),
@@ -140,10 +140,10 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
             let now = *phase.borrow_and_update();
             if now != before {
                 match now {
-                    Phase::Opening | Phase::Mending => {}
+                    Phase::Opening | Phase::Healing => {}
                     Phase::Open => {
                         self.began = Instant::now();
-                        self.note_next_arrival();
+                        self.schedule_next_arrival();
                     }
                     Phase::Closing => self.timeline.clear(),
                     Phase::Over => break,
@@ -151,7 +151,7 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
                 before = now;
             }
             tokio::select! {
-                news = self.ingress.next() => self.handle_news(news),
+                news = self.ingress.next() => self.on_ingress_event(news),
                 () = self.reach.changed() => self.go_over(),
                 () = self.timeline.wait() => {
                     if let Some(act) = self.timeline.due(Instant::now()) {
@@ -169,20 +169,20 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
         let drained = async {
             while self.ingress.pending() > 0 {
                 let news = self.ingress.next().await;
-                self.handle_news(news);
+                self.on_ingress_event(news);
             }
         };
         // Contacts still unacknowledged by then carry no guarantee.
-        let _ = tokio::time::timeout(DRAIN, drained).await;
+        let _ = tokio::time::timeout(DRAIN_TIMEOUT, drained).await;
     }
 
-    fn note_in(&mut self, after: Duration, act: Act) {
+    fn schedule_in(&mut self, after: Duration, act: IngressTimer) {
         self.timeline.note(Instant::now() + after, act);
     }
 
-    fn note_next_arrival(&mut self) {
+    fn schedule_next_arrival(&mut self) {
         if let Some(next) = self.arrivals.peek() {
-            self.timeline.note(self.began + next.at, Act::Arrive);
+            self.timeline.note(self.began + next.at, IngressTimer::Arrive);
         }
     }
 
@@ -196,57 +196,64 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
     fn go_over(&mut self) {
         // Drain pending events from the old nodes, which belong to a different log.
         while let Some(news) = self.ingress.next().now_or_never() {
-            self.handle_news(news);
+            self.on_ingress_event(news);
         }
         let was_island = self.reach.is_island();
         let nodes = self.reach.go_over();
         match (was_island, self.reach.is_island()) {
-            (false, true) => self.leave_to_cluster(),
-            (true, false) => self.take_back(),
+            (false, true) => self.suspend_cluster_contacts(),
+            (true, false) => self.resume_cluster_contacts(),
             _ => {}
         }
         self.ingress.go_over(nodes);
     }
 
     /// Sets aside chats and earlier callbacks, which an island does not handle.
-    fn leave_to_cluster(&mut self) {
-        let is_left =
-            |guest: &Guest| guest.is_in && (guest.customer.kind.chat || guest.called_back);
+    fn suspend_cluster_contacts(&mut self) {
+        let is_left = |guest: &TrackedCustomer| {
+            guest.is_in && (guest.customer.kind.chat || guest.called_back)
+        };
         let guests = mem::take(&mut self.guests).into_iter();
         (self.left, self.guests) = guests.partition(|(_, guest)| is_left(guest));
         self.left.keys().for_each(|contact| self.ingress.forget(contact));
     }
 
     /// Resumes tracking the customers that were set aside. The cluster reports their current state.
-    fn take_back(&mut self) {
+    fn resume_cluster_contacts(&mut self) {
         for (contact, guest) in mem::take(&mut self.left) {
             self.ingress.hold(&contact, None);
-            self.note_in(guest.customer.patience, Act::LosePatience(contact.clone()));
-            self.guests.insert(contact, Guest { stage: Stage::Waiting, ..guest });
+            self.schedule_in(
+                guest.customer.patience,
+                IngressTimer::PatienceExpired(contact.clone()),
+            );
+            self.guests.insert(contact, TrackedCustomer { stage: CustomerStage::Waiting, ..guest });
         }
     }
 
     // -- Customer actions -------------------------------------------------------------------------
 
-    fn act(&mut self, act: Act) {
+    fn act(&mut self, act: IngressTimer) {
         match act {
-            Act::Arrive => {
+            IngressTimer::Arrive => {
                 let in_line = self.shared.ledger.in_line(|site| self.reach.is_with(site));
-                self.is_full = in_line >= if self.is_full { LINE.start } else { LINE.end };
+                self.is_full = in_line
+                    >= if self.is_full { WAITING_WATERMARKS.start } else { WAITING_WATERMARKS.end };
                 if self.is_full {
-                    self.began += FULL;
+                    self.began += PAUSED_RETRY_DELAY;
                 } else if let Some(customer) = self.arrivals.next()
                     && !(customer.kind.chat && self.reach.is_cut_off())
                 {
                     self.arrive(customer);
                 }
-                self.note_next_arrival();
+                self.schedule_next_arrival();
             }
-            Act::LosePatience(contact) => self.lose_patience(&contact),
-            Act::Bridge(contact, token) => self.bridge(&contact, token),
-            Act::HangUp(contact) => {
-                let is_talking =
-                    self.guests.get(&contact).is_some_and(|guest| guest.stage == Stage::Talking);
+            IngressTimer::PatienceExpired(contact) => self.on_patience_expired(&contact),
+            IngressTimer::Bridge(contact, token) => self.bridge(&contact, token),
+            IngressTimer::HangUp(contact) => {
+                let is_talking = self
+                    .guests
+                    .get(&contact)
+                    .is_some_and(|guest| guest.stage == CustomerStage::Talking);
                 if is_talking {
                     self.ask(Command::HangUp(HangUp { contact }));
                 }
@@ -257,13 +264,13 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
     fn arrive(&mut self, customer: Customer) {
         let contact = format!("{}-{}", self.city, customer.number);
         self.shared.ledger.comes(&contact, &self.city);
-        let from = phone(&self.city, customer.number);
+        let from = fake_phone_number(&self.city, customer.number);
         self.ask(Command::Enqueue(enqueue(&contact, from, &customer)));
-        self.note_in(customer.patience, Act::LosePatience(contact.clone()));
-        let guest = Guest {
+        self.schedule_in(customer.patience, IngressTimer::PatienceExpired(contact.clone()));
+        let guest = TrackedCustomer {
             customer,
             came: Instant::now(),
-            stage: Stage::Waiting,
+            stage: CustomerStage::Waiting,
             is_in: false,
             has_left: false,
             called_back: false,
@@ -271,9 +278,9 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
         self.guests.insert(contact, guest);
     }
 
-    fn lose_patience(&mut self, contact: &str) {
+    fn on_patience_expired(&mut self, contact: &str) {
         let Some(guest) = self.guests.get_mut(contact) else { return };
-        if guest.stage != Stage::Waiting {
+        if guest.stage != CustomerStage::Waiting {
             return;
         }
         let call_back = guest.customer.called_back && !guest.called_back;
@@ -283,27 +290,27 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
         if !guest.is_in {
             return;
         }
-        self.leave(contact);
+        self.leave_queue(contact);
     }
 
     /// Ends a customer's wait by hanging up or requesting a callback.
-    fn leave(&mut self, contact: &str) {
+    fn leave_queue(&mut self, contact: &str) {
         let Some(guest) = self.guests.get(contact) else { return };
         let contact = contact.to_owned();
         if guest.has_left {
             return self.ask(Command::HangUp(HangUp { contact }));
         }
-        self.note_in(CALLBACK_PATIENCE, Act::LosePatience(contact.clone()));
+        self.schedule_in(CALLBACK_PATIENCE, IngressTimer::PatienceExpired(contact.clone()));
         self.ask(Command::RequestCallback(RequestCallback { contact, not_before_ms: None }));
     }
 
     fn bridge(&mut self, contact: &str, token: u64) {
         let stage = self.guests.get(contact).map(|guest| guest.stage);
-        if stage != Some(Stage::Connecting(token)) {
+        if stage != Some(CustomerStage::Connecting(token)) {
             return;
         }
         let contact = contact.to_owned();
-        let fails = self.dice.happens(BRIDGE_FAILS);
+        let fails = self.dice.happens(BRIDGE_FAILURE_RATE);
         self.ask(match fails {
             true => Command::BridgeFailed(BridgeFailed { contact, token }),
             false => Command::Bridged(Bridged { contact, token }),
@@ -312,7 +319,7 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
 
     // -- Cluster events ---------------------------------------------------------------------------
 
-    fn handle_news(&mut self, news: IngressNews) {
+    fn on_ingress_event(&mut self, news: IngressNews) {
         match news {
             IngressNews::Attached { .. } => {
                 if !self.is_present {
@@ -327,24 +334,24 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
             IngressNews::Answered { command, result, .. } => self.answered(command, result),
             IngressNews::Happened { index, event } => {
                 let index = self.reach.index(index);
-                self.shared.failovers.saw(index);
+                self.shared.failovers.record_index(index);
                 if let Some(what) = event.event {
                     self.happened(index, &event.contact, what);
                 }
             }
             IngressNews::Verdict { index, contact, verdict } => {
-                self.shared.failovers.saw(self.reach.index(index));
-                self.judged(&contact, verdict);
+                self.shared.failovers.record_index(self.reach.index(index));
+                self.on_verdict(&contact, verdict);
             }
         }
     }
 
     fn answered(&mut self, command: Command, result: Result<Committed, ClientError>) {
         if let Ok(done) = &result {
-            self.shared.failovers.saw(self.reach.index(done.index));
+            self.shared.failovers.record_index(self.reach.index(done.index));
         }
         match (command, result) {
-            (Command::Enqueue(enqueue), result) => self.came_in(&enqueue.contact, result),
+            (Command::Enqueue(enqueue), result) => self.on_enqueue_result(&enqueue.contact, result),
             (Command::Bridged(bridged), Ok(_)) => self.talk(&bridged.contact),
             // Other outcomes show up as events: a late hang-up, a stale token, or a callback
             // request racing with an offer.
@@ -352,7 +359,7 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
         }
     }
 
-    fn came_in(&mut self, contact: &str, result: Result<Committed, ClientError>) {
+    fn on_enqueue_result(&mut self, contact: &str, result: Result<Committed, ClientError>) {
         match result {
             Ok(Committed { reply: Reply::TurnedAway { .. }, .. }) => {
                 self.shared.ledger.acknowledged(contact);
@@ -362,15 +369,15 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
                 self.shared.ledger.acknowledged(contact);
                 let Some(guest) = self.guests.get_mut(contact) else { return };
                 guest.is_in = true;
-                if guest.stage == Stage::Waiting && (guest.has_left || guest.called_back) {
-                    self.leave(contact);
+                if guest.stage == CustomerStage::Waiting && (guest.has_left || guest.called_back) {
+                    self.leave_queue(contact);
                 }
             }
             Err(error @ ClientError::Refused { .. }) => {
                 let Refused { code, message, values, .. } = error.refusal().unwrap_or_default();
                 let why = format!("{code}: {}", refusal(&code, &message, &values));
                 self.shared.tell(tr!("{contact} was refused: {why}", contact, why));
-                self.shared.ledger.not_acknowledged(contact);
+                self.shared.ledger.mark_unacknowledged(contact);
                 self.guests.remove(contact);
             }
             // The customer gets silence and hangs up. Report the hang-up in case the contact was
@@ -382,7 +389,7 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
                     contact,
                     why = received(&why)
                 ));
-                self.shared.ledger.not_acknowledged(contact);
+                self.shared.ledger.mark_unacknowledged(contact);
                 self.guests.remove(contact);
                 self.ask(Command::HangUp(HangUp { contact: contact.to_owned() }));
             }
@@ -403,7 +410,7 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
                 self.shared.ledger.had(contact, connected.token, index);
                 self.talk(contact);
             }
-            Event::OfferEnded(_) => self.wait_again(contact),
+            Event::OfferEnded(_) => self.resume_waiting(contact),
             Event::Closed(record) => {
                 if record.answered_ms.is_some() {
                     self.shared.ledger.answered(contact);
@@ -416,16 +423,19 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
     }
 
     /// Applies the cluster's verdict on a contact after events may have been missed.
-    fn judged(&mut self, contact: &str, verdict: Verdict) {
+    fn on_verdict(&mut self, contact: &str, verdict: Verdict) {
         let stage = self.guests.get(contact).map(|guest| guest.stage);
         if verdict == Verdict::Waiting {
             self.shared.ledger.rings(contact, false);
         }
         match verdict {
-            Verdict::Waiting if stage != Some(Stage::Waiting) => self.wait_again(contact),
+            Verdict::Waiting if stage != Some(CustomerStage::Waiting) => {
+                self.resume_waiting(contact)
+            }
             Verdict::Waiting => {}
             Verdict::WithAgent(token) => {
-                let is_known = [Stage::Talking, Stage::Connecting(token.0)].map(Some);
+                let is_known =
+                    [CustomerStage::Talking, CustomerStage::Connecting(token.0)].map(Some);
                 // If the offer has not been accepted yet, this is rejected and an event will report
                 // the acceptance.
                 if !is_known.contains(&stage) {
@@ -454,8 +464,8 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
             let contact = contact.to_owned();
             return self.ask(Command::Bridged(Bridged { contact, token: *token }));
         };
-        if agent == YOU {
-            let (low, high) = TALK_WITH_YOU_MS;
+        if agent == USER_AGENT_ID {
+            let (low, high) = USER_TALK_MS;
             guest.customer.talk = self.dice.between(low, high);
             guest.customer.customer_ends = true;
         }
@@ -464,37 +474,37 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
 
     fn connect(&mut self, contact: &str, token: u64, takes_time: bool) {
         let Some(guest) = self.guests.get_mut(contact) else { return };
-        guest.stage = Stage::Connecting(token);
+        guest.stage = CustomerStage::Connecting(token);
         let after = match takes_time {
             true => self.dice.between(BRIDGE_MS.0, BRIDGE_MS.1),
             false => Duration::ZERO,
         };
-        self.note_in(after, Act::Bridge(contact.to_owned(), token));
+        self.schedule_in(after, IngressTimer::Bridge(contact.to_owned(), token));
     }
 
     fn talk(&mut self, contact: &str) {
         let Some(guest) = self.guests.get_mut(contact) else { return };
-        if guest.stage == Stage::Talking {
+        if guest.stage == CustomerStage::Talking {
             return;
         }
-        guest.stage = Stage::Talking;
+        guest.stage = CustomerStage::Talking;
         self.shared.ledger.answered(contact);
         if guest.customer.customer_ends {
             let after = guest.customer.talk;
-            self.note_in(after, Act::HangUp(contact.to_owned()));
+            self.schedule_in(after, IngressTimer::HangUp(contact.to_owned()));
         }
     }
 
-    fn wait_again(&mut self, contact: &str) {
+    fn resume_waiting(&mut self, contact: &str) {
         let Some(guest) = self.guests.get_mut(contact) else { return };
-        if guest.stage == Stage::Talking {
+        if guest.stage == CustomerStage::Talking {
             return;
         }
-        guest.stage = Stage::Waiting;
+        guest.stage = CustomerStage::Waiting;
         self.shared.ledger.rings(contact, false);
         // A customer whose patience has run out leaves now.
         if !guest.called_back && guest.came.elapsed() > guest.customer.patience {
-            self.lose_patience(contact);
+            self.on_patience_expired(contact);
         }
     }
 
@@ -505,7 +515,7 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
 }
 
 /// Returns a fictitious phone number. Real subscriber numbers in these cities never start with 0.
-fn phone(city: &str, customer: u64) -> String {
+fn fake_phone_number(city: &str, customer: u64) -> String {
     let code = match city {
         "kyiv" => 44,
         "lviv" => 32,
@@ -553,10 +563,10 @@ mod tests {
     use crate::demo::traffic::Arrivals;
 
     fn edge(cut_off: watch::Receiver<Option<CutOff>>) -> Edge<Arrivals> {
-        let plan = EdgePlan {
+        let plan = IngressPlan {
             city: "kyiv".into(),
             name: "edge-kyiv".into(),
-            reach: Reach::new("kyiv", Vec::new(), cut_off),
+            reach: Reachability::new("kyiv", Vec::new(), cut_off),
             dice: Dice::new(1, 1),
         };
         Edge::new(plan, Arrivals::new(7, 0), Arc::default())
@@ -573,7 +583,7 @@ mod tests {
             |agent: &str| Event::Accepted(Accepted { token: 7, agent: agent.to_owned() });
         let mut edge = edge(watch::channel(None).1);
         arrive(&mut edge);
-        edge.happened(1, "kyiv-1", accepted(YOU));
+        edge.happened(1, "kyiv-1", accepted(USER_AGENT_ID));
         let customer = &edge.guests["kyiv-1"].customer;
         assert!(customer.customer_ends && customer.talk >= Duration::from_secs(30));
 

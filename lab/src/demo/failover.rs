@@ -134,7 +134,7 @@ impl Failovers {
     }
 
     /// Records that a client has seen this log index.
-    pub fn saw(&self, index: u64) {
+    pub fn record_index(&self, index: u64) {
         self.seen.fetch_max(index, Ordering::Relaxed);
     }
 
@@ -191,12 +191,12 @@ impl Failovers {
     }
 
     /// Returns the time from the start of the run to `at`.
-    pub fn since_began(&self, at: Instant) -> Duration {
+    pub fn since_start(&self, at: Instant) -> Duration {
         self.began.get().map_or(Duration::ZERO, |began| at - *began)
     }
 
     pub fn measured(&self) -> Vec<Measured> {
-        let since = |at| self.since_began(at);
+        let since = |at| self.since_start(at);
         let all = self.all();
         let measured = all.iter().map(|failover| Measured {
             site: failover.site.clone(),
@@ -257,7 +257,7 @@ mod tests {
     async fn failover_ends_at_next_leaders_first_offer_elsewhere() {
         let failovers = Failovers::default();
         failovers.begin();
-        failovers.saw(100);
+        failovers.record_index(100);
         tokio::time::advance(Duration::from_secs(10)).await;
         failovers.killed("lviv", true);
         tokio::time::advance(Duration::from_millis(5)).await;
@@ -283,7 +283,7 @@ mod tests {
     async fn next_offer_counts_if_leader_is_unchanged() {
         let failovers = Failovers::default();
         failovers.begin();
-        failovers.saw(100);
+        failovers.record_index(100);
         failovers.killed("lviv", false);
         tokio::time::advance(Duration::from_millis(30)).await;
         failovers.offered("kyiv", "kyiv", 100);

@@ -32,7 +32,7 @@ pub(super) fn floor(error: &FloorError) -> Failure {
                 tr!("report this with the version of both programs"),
             )
         }
-        FloorError::Client { .. } | FloorError::Slow { .. } => Failure::new(
+        FloorError::Client { .. } | FloorError::SetupTimeout { .. } => Failure::new(
             ErrorCode::NoCluster,
             tr!("the cluster does not do what it is asked to"),
             error.to_string(),

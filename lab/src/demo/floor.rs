@@ -21,23 +21,23 @@ use super::agent::{Agent, AgentPlan};
 use super::board::{self, Board, Readers};
 use super::cluster_events;
 use super::dice::Dice;
-use super::edge::{Edge, EdgePlan};
+use super::edge::{Edge, IngressPlan};
 use super::plan::{self, CITIES, DESKTOPS, edge};
-use super::reach::{CutOff, Reach};
+use super::reach::{CutOff, Reachability};
 use super::shared_state::{Phase, SharedState};
 use super::telephone;
 use super::traffic::Arrivals;
 use crate::local::{LocalCluster, LocalError};
 
 /// RPC timeout.
-pub(super) const CALL: Duration = Duration::from_secs(30);
+pub(super) const RPC_TIMEOUT: Duration = Duration::from_secs(30);
 /// Timeout for bootstrapping the cluster, and for connecting all clients.
-const OPEN_WITHIN: Duration = Duration::from_secs(60);
-const LOOK_EVERY: Duration = Duration::from_millis(50);
+const STARTUP_TIMEOUT: Duration = Duration::from_secs(60);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// Timeout for a partitioned site to return and be merged.
-const BACK_WITHIN: Duration = Duration::from_secs(60);
+const MERGE_TIMEOUT: Duration = Duration::from_secs(60);
 /// Timeout for agents to finish and log out, and for all clients to stop.
-const CLOSE_WITHIN: Duration = Duration::from_secs(15);
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(15);
 /// Number of desktop server connections to each node.
 const GATEWAYS: usize = 2;
 /// Number of agents configured concurrently.
@@ -66,7 +66,7 @@ pub(super) enum FloorError {
         within = format!("{within:?}"),
         last
     ))]
-    Slow {
+    SetupTimeout {
         what: &'static str,
         /// The timeout.
         within: Duration,
@@ -75,7 +75,7 @@ pub(super) enum FloorError {
 }
 
 /// The identities of all clients, issued by the cluster's CA.
-pub(super) struct Badges {
+pub(super) struct ClientIdentities {
     pub operator: Identity,
     edges: Vec<Identity>,
     desktops: Identity,
@@ -85,7 +85,7 @@ pub(super) struct Badges {
     pub telephone: Option<PathBuf>,
 }
 
-impl Badges {
+impl ClientIdentities {
     /// Issues the identities. Blocks briefly.
     pub fn issue(cluster: &LocalCluster, has_telephone: bool) -> Result<Self, FloorError> {
         let principal =
@@ -137,7 +137,7 @@ pub(super) struct Floor {
 
 impl Floor {
     /// Creates a floor with no clients.
-    pub fn new(badges: &Badges, addresses: Vec<NodeAddress>) -> Result<Self, FloorError> {
+    pub fn new(badges: &ClientIdentities, addresses: Vec<NodeAddress>) -> Result<Self, FloorError> {
         let client = client(&badges.operator)?;
         let readers = Readers::new(client.nodes().map(|(_, channel)| channel.clone()));
         let (board_writer, board) = watch::channel(Arc::default());
@@ -162,7 +162,7 @@ impl Floor {
 
     /// Waits until the cluster is bootstrapped, with all nodes as members and a leader elected.
     pub async fn wait_for_cluster(&self) -> Result<(), FloorError> {
-        let until = Instant::now() + OPEN_WITHIN;
+        let until = Instant::now() + STARTUP_TIMEOUT;
         loop {
             let board = self.readers.look().await;
             let is_founded = board.best().is_some_and(|said| {
@@ -176,9 +176,9 @@ impl Floor {
             if Instant::now() >= until {
                 let (count, all) = (board.nodes.len(), self.addresses.len());
                 let last = tr!("{count} of {all} nodes answered", count, all);
-                return Err(slow(tr!("founding the cluster"), last));
+                return Err(timeout_error(tr!("founding the cluster"), last));
             }
-            sleep(LOOK_EVERY).await;
+            sleep(POLL_INTERVAL).await;
         }
     }
 
@@ -215,7 +215,7 @@ impl Floor {
     /// Starts all clients, including `count` agents, and waits until they are connected.
     pub async fn connect(
         &mut self,
-        badges: &Badges,
+        badges: &ClientIdentities,
         count: u8,
         seed: u64,
     ) -> Result<(), FloorError> {
@@ -237,28 +237,28 @@ impl Floor {
         for (at, (city, badge)) in CITIES.iter().zip(&badges.edges).enumerate() {
             let reach = self.reach(&client(badge)?, city, 0);
             let dice = Dice::new(seed, 100 + at as u64);
-            let edge = EdgePlan { city: (*city).to_owned(), name: edge(city), reach, dice };
+            let edge = IngressPlan { city: (*city).to_owned(), name: edge(city), reach, dice };
             let edge = Edge::new(edge, Arrivals::new(seed, at), self.shared.clone());
             self.edges.spawn(edge.run(phase()));
         }
         let all = self.desks.len() + self.edges.len();
-        let until = Instant::now() + OPEN_WITHIN;
+        let until = Instant::now() + STARTUP_TIMEOUT;
         while self.shared.present() < all {
             if Instant::now() >= until {
                 let there = self.shared.present();
                 let mut last = tr!("{there} of {all} were there", there, all);
                 last += "; ";
-                last += self.shared.last_trouble().as_deref().unwrap_or(tr!("nothing"));
-                return Err(slow(tr!("connecting front ends and desktops"), last));
+                last += self.shared.last_transient_error().as_deref().unwrap_or(tr!("nothing"));
+                return Err(timeout_error(tr!("connecting front ends and desktops"), last));
             }
-            sleep(LOOK_EVERY).await;
+            sleep(POLL_INTERVAL).await;
         }
         Ok(())
     }
 
     /// Returns the nodes available to a client at `city`, local ones first. `turn` rotates equally
     /// preferred nodes.
-    fn reach(&self, client: &Client, city: &str, turn: usize) -> Reach {
+    fn reach(&self, client: &Client, city: &str, turn: usize) -> Reachability {
         let channels = client.nodes().map(|(_, channel)| channel.clone());
         let endpoint = |(node, channel): (&NodeAddress, _)| Endpoint {
             site: node.site.clone(),
@@ -275,7 +275,7 @@ impl Floor {
             }
         }
         own.extend(others);
-        Reach::new(city, own, self.cut_off.subscribe())
+        Reachability::new(city, own, self.cut_off.subscribe())
     }
 
     /// Returns the total handling and available time of all agents so far, in milliseconds.
@@ -303,38 +303,38 @@ impl Floor {
 
     /// Heals any partition. Returns `false` on timeout.
     pub async fn mend(&self) -> bool {
-        self.phase.send_replace(Phase::Mending);
+        self.phase.send_replace(Phase::Healing);
         let mut cut_off = self.cut_off.subscribe();
-        timeout(BACK_WITHIN, cut_off.wait_for(Option::is_none)).await.is_ok()
+        timeout(MERGE_TIMEOUT, cut_off.wait_for(Option::is_none)).await.is_ok()
     }
 
     /// Stops arrivals and waits for agents to finish and log out. Returns `false` on timeout.
     pub async fn close(&mut self) -> bool {
         self.phase.send_replace(Phase::Closing);
-        all_end(&mut self.desks).await
+        join_or_abort(&mut self.desks).await
     }
 
     /// Lets ingresses drain their commands and stops all clients. Returns `false` on timeout.
     pub async fn leave(&mut self) -> bool {
         self.phase.send_replace(Phase::Over);
-        let edges = all_end(&mut self.edges).await;
-        all_end(&mut self.watchers).await && edges
+        let edges = join_or_abort(&mut self.edges).await;
+        join_or_abort(&mut self.watchers).await && edges
     }
 }
 
 /// Waits for all tasks, aborting those that time out.
-async fn all_end(tasks: &mut JoinSet<()>) -> bool {
+async fn join_or_abort(tasks: &mut JoinSet<()>) -> bool {
     let joined = async { while tasks.join_next().await.is_some() {} };
-    let in_time = timeout(CLOSE_WITHIN, joined).await.is_ok();
+    let in_time = timeout(SHUTDOWN_TIMEOUT, joined).await.is_ok();
     tasks.shutdown().await;
     in_time
 }
 
 fn client(identity: &Identity) -> Result<Client, FloorError> {
     let what = tr!("the cluster cannot be talked to");
-    Client::new(identity, &[], CALL).map_err(|error| FloorError::Client { what, error })
+    Client::new(identity, &[], RPC_TIMEOUT).map_err(|error| FloorError::Client { what, error })
 }
 
-fn slow(what: &'static str, last: String) -> FloorError {
-    FloorError::Slow { what, within: OPEN_WITHIN, last }
+fn timeout_error(what: &'static str, last: String) -> FloorError {
+    FloorError::SetupTimeout { what, within: STARTUP_TIMEOUT, last }
 }

@@ -12,7 +12,7 @@ use super::telephone;
 use crate::local::LocalCluster;
 
 /// Number of names tried for a new directory.
-const TRIES: u32 = 100;
+const ATTEMPTS_MAX: u32 = 100;
 
 /// The directory that holds a demo's files.
 pub(super) struct Folder {
@@ -38,7 +38,7 @@ impl Folder {
         }
         let name = format!("quorumcall-demo-{}", std::process::id());
         let mut path = std::env::temp_dir().join(&name);
-        for number in 1..=TRIES {
+        for number in 1..=ATTEMPTS_MAX {
             // An existing directory belongs to another run or user.
             match DirBuilder::new().mode(0o700).create(&path) {
                 Ok(()) => return Ok(Self { path, is_own: true }),

@@ -24,9 +24,9 @@ exit "$ended"
 "#;
 
 /// A child process that is stopped on drop or when this process exits.
-pub struct Guarded(Child);
+pub struct GuardedChild(Child);
 
-impl Guarded {
+impl GuardedChild {
     /// Starts a program with its output redirected to `log`.
     pub fn start(
         program: &Path,
@@ -50,12 +50,12 @@ impl Guarded {
     }
 
     /// Returns whether the process has exited on its own.
-    pub fn has_ended(&mut self) -> bool {
+    pub fn has_exited(&mut self) -> bool {
         matches!(self.0.try_wait(), Ok(Some(_)))
     }
 }
 
-impl Drop for Guarded {
+impl Drop for GuardedChild {
     fn drop(&mut self) {
         // `wait` closes the child's standard input first.
         let _ = self.0.wait();
@@ -80,7 +80,7 @@ mod tests {
         let folder = tempfile::tempdir().expect("a folder");
         let log = folder.path().join("log");
         let script = "trap 'echo asked; exit' TERM; echo began; while :; do sleep 0.05; done";
-        let program = Guarded::start(Path::new("sh"), ["-c", script], &log).expect("a shell");
+        let program = GuardedChild::start(Path::new("sh"), ["-c", script], &log).expect("a shell");
         let said = || fs::read_to_string(&log).expect("its log");
         until(|| said() == "began\n");
         drop(program);
@@ -91,8 +91,8 @@ mod tests {
     fn child_exit_is_detected() {
         let folder = tempfile::tempdir().expect("a folder");
         let log = folder.path().join("log");
-        let mut program = Guarded::start(Path::new("true"), [""; 0], &log).expect("a shell");
-        while !program.has_ended() {
+        let mut program = GuardedChild::start(Path::new("true"), [""; 0], &log).expect("a shell");
+        while !program.has_exited() {
             sleep(Duration::from_millis(10));
         }
     }

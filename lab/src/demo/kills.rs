@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use acd::ids::SiteId;
-use admin_tui::console::{Mishap, Story};
+use admin_tui::console::{DemoFault, Story};
 use client::Client;
 use language::tr;
 use proto::api::v1 as api;
@@ -16,7 +16,7 @@ use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until, tim
 use super::args::Target;
 use super::board::Board;
 use super::failover::Deed;
-use super::floor::{Badges, NodeAddress};
+use super::floor::{ClientIdentities, NodeAddress};
 use super::plan::CITIES;
 use super::reach::CutOff;
 use super::shared_state::{Phase, SharedState, reached};
@@ -26,18 +26,18 @@ use crate::local::{LocalCluster, LocalError};
 /// Timeouts for finding the leader and listing callers before a scheduled kill. A key-triggered
 /// kill uses the client's timeout.
 pub(super) const LEADER_WITHIN: Duration = Duration::from_secs(10);
-const CALLERS_WITHIN: Duration = Duration::from_secs(10);
+const LIST_CALLERS_TIMEOUT: Duration = Duration::from_secs(10);
 /// Update interval of a loss narration.
-const TELL_EVERY: Duration = Duration::from_millis(500);
+const NARRATION_INTERVAL: Duration = Duration::from_millis(500);
 /// Delay before restarting a site killed by a key press.
-pub(super) const BACK_AFTER: Duration = Duration::from_secs(20);
+pub(super) const RESTART_DELAY: Duration = Duration::from_secs(20);
 /// Maximum extra delay if no call has been routed without the site yet.
-const BACK_LATER: Duration = Duration::from_secs(60);
+const EXTRA_RESTART_DELAY_MAX: Duration = Duration::from_secs(60);
 pub(super) const LOOK_EVERY: Duration = Duration::from_millis(50);
 
 /// The cluster's processes, and which of them were killed deliberately.
 #[derive(Clone)]
-pub(super) struct Machines {
+pub(super) struct NodeProcesses {
     cluster: Arc<Mutex<LocalCluster>>,
     down: Arc<Mutex<BTreeSet<u64>>>,
 }
@@ -47,7 +47,7 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-impl Machines {
+impl NodeProcesses {
     pub fn new(cluster: LocalCluster) -> Self {
         Self { cluster: Arc::new(Mutex::new(cluster)), down: Arc::default() }
     }
@@ -66,25 +66,25 @@ impl Machines {
         cluster.nodes().filter(|node| cluster.is_running(*node)).collect()
     }
 
-    fn all_run(&self) -> bool {
+    fn are_all_running(&self) -> bool {
         self.running().len() == self.cluster().nodes().count()
     }
 
     /// Returns the number of running nodes per site.
-    pub fn running_by_city(&self) -> [usize; 3] {
+    pub fn running_by_site(&self) -> [usize; 3] {
         let running = self.running();
         CITIES.map(|city| self.nodes_at(city).iter().filter(|node| running.contains(node)).count())
     }
 
     /// Fails if a node exited without being killed.
-    pub fn intact(&self) -> Result<(), LocalError> {
-        match self.fallen() {
+    pub fn check_no_crash(&self) -> Result<(), LocalError> {
+        match self.crashed_node() {
             Some(node) => Err(self.cluster().stuck(node, tr!("has ended by itself"))),
             None => Ok(()),
         }
     }
 
-    fn fallen(&self) -> Option<u64> {
+    fn crashed_node(&self) -> Option<u64> {
         // Lock first, so that a node that is just starting does not count as crashed.
         let down = lock(&self.down);
         let mut cluster = self.cluster();
@@ -130,21 +130,21 @@ impl Machines {
 /// Kills and restarts sites, narrating each loss.
 #[derive(Clone)]
 pub(super) struct Killer {
-    pub machines: Machines,
+    pub machines: NodeProcesses,
     pub client: Client,
     pub board: watch::Receiver<Arc<Board>>,
     pub shared: Arc<SharedState>,
     pub phase: watch::Receiver<Phase>,
     /// The narration shown in the console.
     pub story: watch::Sender<Option<Story>>,
-    pub badges: Arc<Badges>,
+    pub badges: Arc<ClientIdentities>,
     pub addresses: Vec<NodeAddress>,
     /// The currently partitioned site.
     pub cut_off: watch::Sender<Option<CutOff>>,
 }
 
 /// Publishes a narration update to the console, unless a later loss is already being narrated.
-pub(super) fn tell_console(story: &watch::Sender<Option<Story>>, now: Story) {
+pub(super) fn publish_narration(story: &watch::Sender<Option<Story>>, now: Story) {
     story.send_if_modified(|before| {
         let is_later = before.as_ref().is_some_and(|before| before.number > now.number);
         let now = Some(now);
@@ -193,7 +193,7 @@ impl Killer {
                     };
                     match city {
                         Some(city) => self.restore(city).await?,
-                        None => self.has_no_leader(),
+                        None => self.report_no_leader(),
                     }
                 }
             }
@@ -204,9 +204,9 @@ impl Killer {
     }
 
     /// On each key press, kills or partitions the leader's site and then restores it.
-    pub async fn lose_by_key(
+    pub async fn inject_on_key(
         mut self,
-        mut keys: mpsc::UnboundedReceiver<Mishap>,
+        mut keys: mpsc::UnboundedReceiver<DemoFault>,
     ) -> Result<(), LocalError> {
         loop {
             let pressed = tokio::select! {
@@ -215,8 +215,8 @@ impl Killer {
             };
             match pressed {
                 None => return Ok(()),
-                Some(Mishap::Killed) => self.kill_leader().await?,
-                Some(Mishap::CutOff) => self.cut(&Target::Leader).await,
+                Some(DemoFault::Killed) => self.kill_leader().await?,
+                Some(DemoFault::CutOff) => self.cut(&Target::Leader).await,
             }
             // Discard keys pressed meanwhile.
             while keys.try_recv().is_ok() {}
@@ -225,25 +225,25 @@ impl Killer {
 
     /// Kills and later restarts the leader's site, provided all nodes are running.
     async fn kill_leader(&self) -> Result<(), LocalError> {
-        while *self.phase.borrow() < Phase::Closing && self.machines.all_run() {
+        while *self.phase.borrow() < Phase::Closing && self.machines.are_all_running() {
             // A busy machine may be leaderless for a while.
             let Some(loss) = self.kill(&Target::Leader, true).await else {
                 sleep(LOOK_EVERY).await;
                 continue;
             };
             let city = loss.city.clone();
-            let ((), back) = tokio::join!(loss.tell(self.clone()), self.bring_back(city));
+            let ((), back) = tokio::join!(loss.tell(self.clone()), self.restart_after_delay(city));
             return back;
         }
         Ok(())
     }
 
     /// Restarts a site after a delay, once calls have been routed without it.
-    async fn bring_back(&self, city: String) -> Result<(), LocalError> {
+    async fn restart_after_delay(&self, city: String) -> Result<(), LocalError> {
         let mut phase = self.phase.clone();
         let due = async {
-            sleep(BACK_AFTER).await;
-            let until = Instant::now() + BACK_LATER;
+            sleep(RESTART_DELAY).await;
+            let until = Instant::now() + EXTRA_RESTART_DELAY_MAX;
             while self.shared.failovers.routed_again(&city).is_none() && Instant::now() < until {
                 sleep(LOOK_EVERY).await;
             }
@@ -256,9 +256,9 @@ impl Killer {
 
     /// Kills all nodes of a site. With `by_key`, does so only if the loss can be narrated. Returns
     /// `None` if nothing was killed.
-    async fn kill(&self, target: &Target, by_key: bool) -> Option<Loss> {
+    async fn kill(&self, target: &Target, by_key: bool) -> Option<SiteLoss> {
         let (machines, shared) = (&self.machines, &self.shared);
-        let leader = self.leader_city(*target == Target::Leader);
+        let leader = self.leader_site(*target == Target::Leader);
         let leader = match by_key {
             true => leader.await,
             false => timeout(LEADER_WITHIN, leader).await.ok().flatten(),
@@ -268,7 +268,7 @@ impl Killer {
             Target::Leader => match &leader {
                 Some(city) => city.clone(),
                 None => {
-                    self.has_no_leader();
+                    self.report_no_leader();
                     return None;
                 }
             },
@@ -281,7 +281,7 @@ impl Killer {
         let callers = match by_key {
             true => Some(look.await.ok()?),
             // Without a quorum the callers cannot be listed, so there is no narration.
-            false => timeout(CALLERS_WITHIN, look).await.ok().and_then(Result::ok),
+            false => timeout(LIST_CALLERS_TIMEOUT, look).await.ok().and_then(Result::ok),
         };
         if *self.phase.borrow() >= Phase::Closing {
             return None;
@@ -300,7 +300,7 @@ impl Killer {
         let (machines, name) = (machines.clone(), city.clone());
         // After a panic the nodes keep running, which is detected later.
         let _ = spawn_blocking(move || machines.kill(&name)).await;
-        Some(Loss { city, callers })
+        Some(SiteLoss { city, callers })
     }
 
     async fn restore(&self, city: String) -> Result<(), LocalError> {
@@ -311,19 +311,19 @@ impl Killer {
         spawn_blocking(move || machines.start(&city)).await.unwrap_or(Ok(()))
     }
 
-    fn has_no_leader(&self) {
+    fn report_no_leader(&self) {
         let none = tr!("there is no leader whose city could be killed or restored");
         self.shared.tell(none.to_owned());
     }
 
     /// Returns the number of the next narration.
-    pub(super) fn next_story(&self) -> u64 {
+    pub(super) fn next_narration_id(&self) -> u64 {
         self.story.borrow().as_ref().map_or(1, |story| story.number + 1)
     }
 
     /// Returns the leader's site. If `needed`, allows a busy cluster time to respond or hold an
     /// election.
-    pub(super) async fn leader_city(&self, needed: bool) -> Option<String> {
+    pub(super) async fn leader_site(&self, needed: bool) -> Option<String> {
         if !needed {
             let board = self.board.borrow();
             return board.site(board.leader()?.0);
@@ -338,26 +338,26 @@ impl Killer {
 }
 
 /// A killed site and the callers present just before, if they could be listed.
-struct Loss {
+struct SiteLoss {
     city: String,
     callers: Option<Callers>,
 }
 
-impl Loss {
+impl SiteLoss {
     /// Narrates what happens to the callers until the site is back or the demo closes.
     async fn tell(self, killer: Killer) {
-        let number = killer.next_story();
+        let number = killer.next_narration_id();
         let Killer { machines, client, board, shared, story, mut phase, .. } = killer;
         let Self { city, callers: Some(mut callers) } = self else { return };
         let tell = |words: String, is_over| {
-            tell_console(&story, Story { number, site: city.clone(), words, is_over });
+            publish_narration(&story, Story { number, site: city.clone(), words, is_over });
         };
         let Facts { waited, talked, .. } = callers.facts();
         tell(tr!("{waited} wait, {talked} talk: {city} is lost", waited, talked, city), false);
         let follow = async {
             let (mut was_out, mut was_lost, mut is_routed) = (false, false, false);
             let mut told = String::new();
-            let mut ticks = interval(TELL_EVERY);
+            let mut ticks = interval(NARRATION_INTERVAL);
             ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
             loop {
                 ticks.tick().await;
@@ -376,7 +376,9 @@ impl Loss {
                     && machines.nodes_at(&city).iter().all(answers);
                 was_lost |= state == Some("lost");
                 // No update is possible until a new leader is elected.
-                let Ok(facts) = callers.look_again(&client, &shared.ledger).await else { continue };
+                let Ok(facts) = callers.recheck_contacts(&client, &shared.ledger).await else {
+                    continue;
+                };
                 let words = facts.words();
                 tell(words.clone(), is_back);
                 // Until the site is declared lost, phones may still be ringing there.

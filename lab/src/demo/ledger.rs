@@ -20,21 +20,21 @@ use tokio::time::Instant;
 
 /// Retention of closed contacts, longer than any message about them can be in flight. At 10
 /// contacts a second, this is 1,200 contacts of about 300 bytes.
-const KEPT_FOR: Duration = Duration::from_secs(120);
+const CLOSED_RETENTION: Duration = Duration::from_secs(120);
 /// Interval at which expired contacts are removed.
-const TIDY_EVERY: Duration = Duration::from_secs(5);
+const PRUNE_INTERVAL: Duration = Duration::from_secs(5);
 /// Maximum offers kept per contact. The oldest are dropped first.
 const OFFERS_KEPT: usize = 32;
 
 /// An offer held by an agent over an inclusive range of log indices.
 #[derive(Clone, Copy, Debug)]
-struct Had {
+struct HeldOffer {
     token: u64,
     first: u64,
     last: u64,
 }
 
-impl Had {
+impl HeldOffer {
     /// Returns whether two offers were held simultaneously. Sharing only an endpoint does not
     /// count, since one offer may end before the other begins within a log entry.
     fn overlaps(&self, other: &Self) -> bool {
@@ -61,12 +61,12 @@ struct Entry {
     /// Whether the contact is ringing at an agent.
     rings: bool,
     closed: Option<Closed>,
-    had: Vec<Had>,
+    had: Vec<HeldOffer>,
     twice: bool,
 }
 
 #[derive(Debug)]
-struct Book {
+struct LedgerState {
     contacts: BTreeMap<String, Entry>,
     tidied: Instant,
     /// Counts for contacts that are no longer retained.
@@ -94,19 +94,19 @@ pub struct Counts {
 
 #[derive(Debug)]
 pub struct Ledger {
-    book: Mutex<Book>,
+    book: Mutex<LedgerState>,
 }
 
 impl Default for Ledger {
     fn default() -> Self {
         let (contacts, past) = (BTreeMap::new(), Counts::default());
         let tidied = Instant::now();
-        Self { book: Mutex::new(Book { contacts, tidied, past, twice: BTreeSet::new() }) }
+        Self { book: Mutex::new(LedgerState { contacts, tidied, past, twice: BTreeSet::new() }) }
     }
 }
 
 impl Ledger {
-    fn book(&self) -> MutexGuard<'_, Book> {
+    fn book(&self) -> MutexGuard<'_, LedgerState> {
         // Ignore poisoning: the data is consistent after every statement.
         self.book.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -114,7 +114,7 @@ impl Ledger {
     /// Records a new customer with media at `site`, before the contact is enqueued.
     pub fn comes(&self, contact: &str, site: &str) {
         let mut book = self.book();
-        book.tidy();
+        book.prune();
         book.contacts.entry(contact.to_owned()).or_default().site = site.to_owned();
     }
 
@@ -124,7 +124,7 @@ impl Ledger {
     }
 
     /// Records that the enqueue was rejected or its outcome is unknown, so no guarantee applies.
-    pub fn not_acknowledged(&self, contact: &str) {
+    pub fn mark_unacknowledged(&self, contact: &str) {
         let mut book = self.book();
         if book.contacts.get(contact).is_some_and(|entry| !entry.acknowledged) {
             book.contacts.remove(contact);
@@ -202,21 +202,21 @@ impl Ledger {
     }
 }
 
-impl Book {
+impl LedgerState {
     fn change(&mut self, contact: &str, change: impl FnOnce(&mut Entry)) {
         if let Some(entry) = self.contacts.get_mut(contact) {
             change(entry);
         }
     }
 
-    fn tidy(&mut self) {
-        if self.tidied.elapsed() < TIDY_EVERY {
+    fn prune(&mut self) {
+        if self.tidied.elapsed() < PRUNE_INTERVAL {
             return;
         }
         self.tidied = Instant::now();
         let past = &mut self.past;
         self.contacts.retain(|_, entry| {
-            let stays = entry.closed.is_none_or(|closed| closed.at.elapsed() < KEPT_FOR);
+            let stays = entry.closed.is_none_or(|closed| closed.at.elapsed() < CLOSED_RETENTION);
             if !stays {
                 past.add(entry);
             }
@@ -232,7 +232,7 @@ impl Entry {
             if self.had.len() == OFFERS_KEPT {
                 self.had.remove(0);
             }
-            self.had.push(Had { token, first: index, last: index });
+            self.had.push(HeldOffer { token, first: index, last: index });
             self.had.len() - 1
         });
         let had = &mut self.had[at];
@@ -347,7 +347,7 @@ mod tests {
         ledger.closed("left-too", Some(Outcome::Abandoned));
         ledger.comes("on-its-way", "kyiv");
         ledger.comes("refused", "kyiv");
-        ledger.not_acknowledged("refused");
+        ledger.mark_unacknowledged("refused");
         for contact in ["talks", "served"] {
             ledger.answered(contact);
         }
@@ -372,7 +372,7 @@ mod tests {
     async fn closed_contacts_are_counted_and_expire() {
         let ledger = with(&["a"]);
         ledger.closed("a", Some(Outcome::Abandoned));
-        tokio::time::advance(KEPT_FOR + TIDY_EVERY).await;
+        tokio::time::advance(CLOSED_RETENTION + PRUNE_INTERVAL).await;
         ledger.comes("b", "kyiv");
         assert_eq!(ledger.site("a"), None);
         assert_eq!(ledger.counts().abandoned, 1);

@@ -7,7 +7,7 @@ use language::tr;
 use tokio::task::{JoinSet, spawn_blocking};
 use tokio::time::sleep;
 
-use super::kills::{BACK_AFTER, Killer, LOOK_EVERY};
+use super::kills::{Killer, LOOK_EVERY, RESTART_DELAY};
 use super::shared_state::{Phase, reached};
 use crate::local::LocalError;
 
@@ -54,7 +54,7 @@ impl Killer {
                 shared.tell(tr!("contacts were routed again after {ms} ms", ms));
             }
         };
-        tokio::join!(report, sleep(BACK_AFTER));
+        tokio::join!(report, sleep(RESTART_DELAY));
         shared.tell(tr!("restarting node {node} in {site}", node, site));
         shared.failovers.restored(&site);
         let machines = self.machines.clone();

@@ -79,7 +79,7 @@ pub fn run(args: &DemoArgs, out: &mut impl Write, err: &mut impl Write) -> ExitC
     let runtime = match runtime::Builder::new_multi_thread().enable_all().build() {
         Ok(runtime) => runtime,
         Err(error) => {
-            return fail(&no_machine(tr!("the system gives no threads: {error}", error)), err);
+            return fail(&host_failure(tr!("the system gives no threads: {error}", error)), err);
         }
     };
     let done =
@@ -99,7 +99,7 @@ fn fail(failure: &Failure, err: &mut impl Write) -> ExitCode {
     ExitCode::from(failure.code.exit_code())
 }
 
-fn no_machine(why: String) -> Failure {
+fn host_failure(why: String) -> Failure {
     Failure::new(
         ErrorCode::LocalCluster,
         tr!("the demonstration does not begin"),
@@ -128,7 +128,7 @@ async fn demo(
     let deeds = failover::schedule(args, duration)?;
     let folder = Folder::prepare(args.data.as_deref())?;
     let stop = Stop::listen()
-        .map_err(|error| no_machine(tr!("the system gives no signals: {error}", error)))?;
+        .map_err(|error| host_failure(tr!("the system gives no signals: {error}", error)))?;
     let phones = tokio::select! {
         phones = phones(args, &folder, progress) => phones?,
         () = stop.asked() => return Err(interrupted()),
@@ -172,7 +172,7 @@ async fn phones(
     progress: &mut Progress<'_>,
 ) -> Result<Phones, Failure> {
     if !args.asterisk {
-        return Ok(Phones::Unwanted);
+        return Ok(Phones::Disabled);
     }
     progress.say(tr!("starting an Asterisk…"));
     let phones = Phones::prepare(folder.path(), args.asterisk_listen).await?;

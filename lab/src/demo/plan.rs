@@ -20,10 +20,10 @@ pub const NODES: [usize; 3] = [2, 2, 1];
 /// The gateway principal for all desktops.
 pub const DESKTOPS: &str = "desktops";
 /// The one unsimulated agent, played by the user in the agent workspace.
-pub const YOU: &str = "you";
+pub const USER_AGENT_ID: &str = "you";
 
 /// Time without a quorum before a site enters island mode.
-const ALONE_AFTER: Millis = Millis::seconds(10);
+const ISLAND_DELAY: Millis = Millis::seconds(10);
 
 /// The configuration, excluding the simulated agents.
 const CENTRE: &str = include_str!("centre.toml");
@@ -92,7 +92,7 @@ const AGENTS: [&str; AGENTS_MAX as usize] = [
     "Zoia",
 ];
 /// Home sites, repeating every twelve agents in the ratio 5:4:3.
-const HOMES: [usize; 12] = [0, 1, 2, 0, 1, 2, 0, 1, 0, 1, 2, 0];
+const HOME_SITES: [usize; 12] = [0, 1, 2, 0, 1, 2, 0, 1, 0, 1, 2, 0];
 /// Queues and grades, repeating every four agents.
 const QUEUES: [&[(&str, u32)]; 4] = [
     &[("sales", 1), ("billing", 2)],
@@ -101,9 +101,9 @@ const QUEUES: [&[(&str, u32)]; 4] = [
     &[("web", 1), ("support", 2), ("sales", 3)],
 ];
 /// Technical skill levels, repeating every four agents. 0 means none.
-const TECH: [u32; 4] = [0, 8, 3, 6];
+const TECH_LEVELS: [u32; 4] = [0, 8, 3, 6];
 /// English skill level of every third agent.
-const ENGLISH: u32 = 7;
+const ENGLISH_LEVEL: u32 = 7;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Agent {
@@ -115,7 +115,7 @@ pub(super) struct Agent {
 pub(super) fn agents(count: u8) -> Vec<Agent> {
     let agent = |(at, name): (usize, &&str)| Agent {
         id: name.to_ascii_lowercase(),
-        city: HOMES[at % HOMES.len()],
+        city: HOME_SITES[at % HOME_SITES.len()],
     };
     AGENTS.iter().take(count.into()).enumerate().map(agent).collect()
 }
@@ -142,13 +142,16 @@ pub(super) fn edge(city: &str) -> String {
 ///
 /// An island serves only the callers of connectors, but a connector must also report agents' phone
 /// state. The demo's ingress has no phones, so it acts as a connector only during the partition.
-pub(super) fn serve_alone(city: &str, serves: bool) -> Result<Vec<Command>, CentreFileError> {
+pub(super) fn island_mode_commands(
+    city: &str,
+    serves: bool,
+) -> Result<Vec<Command>, CentreFileError> {
     let CentreFile { mut sites, mut principals, .. } = CentreFile::parse(CENTRE)?;
     sites.retain(|site| site.id.0.as_str() == city);
     principals.retain(|principal| principal.id.0.as_str() == edge(city));
     if serves {
         for site in &mut sites {
-            site.island = Some(IslandAfter(Some(ALONE_AFTER)));
+            site.island = Some(IslandAfter(Some(ISLAND_DELAY)));
         }
         for front_end in &mut principals {
             front_end.roles.push(Named(Role::Gateway));
@@ -160,14 +163,14 @@ pub(super) fn serve_alone(city: &str, serves: bool) -> Result<Vec<Command>, Cent
 
 fn entry(at: usize, agent: &Agent) -> Result<AgentEntry, Rejection> {
     // Offset the rotation, so that every site gets agents of all kinds.
-    let turn = at + at / HOMES.len();
+    let turn = at + at / HOME_SITES.len();
     let mut queues = BTreeMap::new();
     for (queue, grade) in QUEUES[turn % QUEUES.len()] {
         queues.insert(Text(QueueId::new(queue)?), *grade);
     }
     let mut skills = BTreeMap::new();
-    let tech = TECH[turn % TECH.len()];
-    let english = if turn.is_multiple_of(3) { ENGLISH } else { 0 };
+    let tech = TECH_LEVELS[turn % TECH_LEVELS.len()];
+    let english = if turn.is_multiple_of(3) { ENGLISH_LEVEL } else { 0 };
     for (skill, level) in [("tech", tech), ("english", english)] {
         if level > 0 {
             skills.insert(Text(SkillId::new(skill)?), level);
@@ -201,7 +204,7 @@ mod tests {
         assert_eq!(skilled.len(), 2 * CITIES.len(), "{skilled:?}");
         let ids: BTreeSet<_> = file.agents.iter().map(|agent| agent.id.0.as_str()).collect();
         assert_eq!(ids.len(), AGENTS.len() + 1);
-        assert!(ids.contains(YOU));
+        assert!(ids.contains(USER_AGENT_ID));
         assert_eq!(CentreFile::parse(&file.to_toml().expect("writable")), Ok(file));
     }
 
@@ -210,10 +213,10 @@ mod tests {
         let now = LogTime(1_800_000_000_000);
         let all = centre(AGENTS_MAX, now).and_then(|file| file.to_commands(now)).expect("a centre");
         for city in CITIES {
-            let alone = serve_alone(city, true).expect("commands");
+            let alone = island_mode_commands(city, true).expect("commands");
             assert_eq!(alone.len(), 2, "the city and its front end");
             assert!(alone.iter().all(|command| !all.contains(command)), "{alone:?}");
-            let as_before = serve_alone(city, false).expect("commands");
+            let as_before = island_mode_commands(city, false).expect("commands");
             assert!(as_before.iter().all(|command| all.contains(command)), "{as_before:?}");
         }
     }

@@ -26,7 +26,7 @@ impl Progress<'_> {
     }
 }
 
-pub(super) fn no_output(error: &io::Error) -> Failure {
+pub(super) fn output_failure(error: &io::Error) -> Failure {
     Failure::new(
         ErrorCode::Output,
         tr!("what happens could not be written"),

@@ -15,7 +15,7 @@ pub struct CutOff {
 }
 
 /// Tracks which nodes a client can reach.
-pub struct Reach {
+pub struct Reachability {
     /// The client's site.
     city: String,
     /// All nodes in order of preference.
@@ -25,7 +25,7 @@ pub struct Reach {
     now: Option<CutOff>,
 }
 
-impl Reach {
+impl Reachability {
     /// Creates a tracker that reaches all `nodes` until `city` is partitioned.
     pub fn new(city: &str, nodes: Vec<Endpoint>, news: watch::Receiver<Option<CutOff>>) -> Self {
         Self { city: city.to_owned(), nodes, news, now: None }
@@ -111,8 +111,8 @@ mod tests {
     async fn partitioned_clients_reach_local_nodes_then_island_then_all() {
         let (line, news) = watch::channel(None);
         let all = vec![node("lviv", "3"), node("lviv", "4"), node("kyiv", "1")];
-        let mut lviv = Reach::new("lviv", all.clone(), news.clone());
-        let mut kyiv = Reach::new("kyiv", all, news);
+        let mut lviv = Reachability::new("lviv", all.clone(), news.clone());
+        let mut kyiv = Reachability::new("kyiv", all, news);
         assert!(kyiv.is_with("lviv") && !lviv.is_island());
 
         let cut_off = |island| Some(CutOff { city: "lviv".to_owned(), island });

@@ -4,7 +4,7 @@ use std::fmt::Write;
 use std::time::Duration;
 
 use acd::metrics::Ratio;
-use admin_tui::Printed;
+use admin_tui::Printable;
 use language::tr;
 use proto::stored::v1::QueueCounters;
 use serde::Serialize;
@@ -14,7 +14,7 @@ use super::cuts::Alone;
 use super::failover::Measured;
 use super::ledger::Counts;
 use super::table::today;
-use super::verify::Verified;
+use super::verify::VerificationResult;
 use crate::decimal::{decimal, percent, seconds};
 
 /// The summary. Its JSON fields are stable, though more may be added.
@@ -144,7 +144,7 @@ pub struct CutOff {
 }
 
 /// The inputs to a report.
-pub(super) struct Material<'a> {
+pub(super) struct ReportInputs<'a> {
     pub seed: u64,
     pub duration: Duration,
     pub board: &'a Board,
@@ -155,17 +155,17 @@ pub(super) struct Material<'a> {
     pub leader_changes: u64,
     pub failovers: Vec<Measured>,
     pub alone: Vec<Alone>,
-    pub verified: &'a Verified,
+    pub verified: &'a VerificationResult,
     /// Whether site losses were already reported live.
     pub is_told: bool,
 }
 
 /// Maximum number of contact ids listed in a report.
-const NAMED_MAX: usize = 20;
+const LISTED_MAX: usize = 20;
 
 impl Report {
-    pub(super) fn new(material: Material<'_>) -> Self {
-        let Material { board, counts, verified, .. } = &material;
+    pub(super) fn new(material: ReportInputs<'_>) -> Self {
+        let ReportInputs { board, counts, verified, .. } = &material;
         let sum = sum(board);
         let per_mille = |ratio: Ratio| ratio.per_mille().map(|per_mille| per_mille as f64 / 1e3);
         let ratio = |part: u32, of: u32| per_mille(Ratio::new(part.into(), of.into()));
@@ -212,8 +212,8 @@ impl Report {
             cut_off: material.alone.iter().map(cut_off).collect(),
             state_hash_equal: verified.hash.is_some(),
             state_hash: verified.hash.clone(),
-            lost_contacts: verified.lost.iter().take(NAMED_MAX).cloned().collect(),
-            double_offered_contacts: verified.twice.iter().take(NAMED_MAX).cloned().collect(),
+            lost_contacts: verified.lost.iter().take(LISTED_MAX).cloned().collect(),
+            double_offered_contacts: verified.twice.iter().take(LISTED_MAX).cloned().collect(),
             is_told: material.is_told,
         }
     }
@@ -293,7 +293,7 @@ impl Report {
     }
 }
 
-impl Printed for Report {
+impl Printable for Report {
     fn table(&self) -> String {
         let mut text = String::new();
         // Writing to a String cannot fail.
@@ -371,7 +371,7 @@ fn round(duration: Duration) -> f64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::demo::board::NodeSaid;
+    use crate::demo::board::NodeResponse;
     use proto::api::v1 as api;
     use proto::stored::v1 as stored;
     use serde_json::{Value, json};
@@ -406,11 +406,11 @@ mod tests {
         let freshness =
             api::Freshness { node: 2, term: 5, leader: Some(2), applied: 99, ..Default::default() };
         let cluster = api::ClusterStatus { sites: vec![site], ..Default::default() };
-        Board { nodes: [(2, NodeSaid { freshness, cluster })].into(), queues }
+        Board { nodes: [(2, NodeResponse { freshness, cluster })].into(), queues }
     }
 
-    fn report(board: &Board, verified: &Verified, failovers: Vec<Measured>) -> Report {
-        Report::new(Material {
+    fn report(board: &Board, verified: &VerificationResult, failovers: Vec<Measured>) -> Report {
+        Report::new(ReportInputs {
             seed: 7,
             duration: Duration::from_millis(30_004),
             board,
@@ -436,8 +436,12 @@ mod tests {
         }
     }
 
-    fn equal() -> Verified {
-        Verified { hash: Some("ab".into()), last_applied: 120, ..Verified::default() }
+    fn equal() -> VerificationResult {
+        VerificationResult {
+            hash: Some("ab".into()),
+            last_applied: 120,
+            ..VerificationResult::default()
+        }
     }
 
     #[test]
@@ -522,9 +526,9 @@ mod tests {
 
     #[test]
     fn failed_checks_fail_report_and_name_contacts() {
-        let lost = Verified { lost: vec!["kyiv-3".into()], ..equal() };
-        let twice = Verified { twice: vec!["kyiv-4".into()], ..equal() };
-        let differ = Verified { hash: None, ..equal() };
+        let lost = VerificationResult { lost: vec!["kyiv-3".into()], ..equal() };
+        let twice = VerificationResult { twice: vec!["kyiv-4".into()], ..equal() };
+        let differ = VerificationResult { hash: None, ..equal() };
         let board = board(Vec::new());
         for verified in [&lost, &twice, &differ] {
             assert!(!report(&board, verified, Vec::new()).is_good());

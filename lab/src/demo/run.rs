@@ -18,35 +18,35 @@ use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until};
 use super::args::{DemoArgs, Target};
 use super::failover::Deed;
 use super::failures::{floor as not_open, interrupted, local, silent};
-use super::floor::{Badges, Floor, NodeAddress};
+use super::floor::{ClientIdentities, Floor, NodeAddress};
 use super::folder::Folder;
-use super::kills::{Killer, Machines};
+use super::kills::{Killer, NodeProcesses};
 use super::pages::Pages;
-use super::progress::{Progress, no_output};
-use super::report::{Material, Report};
+use super::progress::{Progress, output_failure};
+use super::report::{Report, ReportInputs};
 use super::table::line;
 use super::telephone::Phones;
-use super::verify::{self, Verified};
+use super::verify::{self, VerificationResult};
 use crate::decimal::decimal;
 use crate::local::LocalError;
 
 /// Interval of health checks, and of status lines without a console.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// Maximum retries if the queues are missing from the final poll.
-const LOOKS_MAX: usize = 10;
+const POLL_RETRIES_MAX: usize = 10;
 /// Timeout for restarted sites to return to service, when `--duration` is not given.
-const BACK_WITHIN: Duration = Duration::from_secs(60);
+const RECOVERY_TIMEOUT: Duration = Duration::from_secs(60);
 /// Timeout for the nodes to converge at the end, since a restarted node must first catch up.
-const EQUAL_WITHIN: Duration = Duration::from_secs(30);
+const CONVERGENCE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A console attached to the demo cluster.
-struct Open {
+struct AttachedConsole {
     notes: mpsc::UnboundedSender<String>,
     done: JoinHandle<Result<(), Failure>>,
 }
 
-impl Open {
-    fn console(machines: &Machines, args: ConsoleArgs) -> Self {
+impl AttachedConsole {
+    fn console(machines: &NodeProcesses, args: ConsoleArgs) -> Self {
         let (notes, noted) = mpsc::unbounded_channel();
         let options = Options::of(machines.cluster().operator_path());
         let done = spawn_blocking(move || console::run(&options, &args, noted));
@@ -73,8 +73,8 @@ pub(super) struct Run<'a> {
 impl Run<'_> {
     pub async fn run(
         &self,
-        machines: &Machines,
-        badges: &Arc<Badges>,
+        machines: &NodeProcesses,
+        badges: &Arc<ClientIdentities>,
         addresses: Vec<NodeAddress>,
         deeds: Vec<(Duration, Deed, Target)>,
         out: &mut impl Write,
@@ -111,10 +111,10 @@ impl Run<'_> {
         // A separate set, because this task runs until the demo closes.
         let mut watching = JoinSet::new();
         watching.spawn(killer.clone().watch_manual_kills());
-        killing.spawn(killer.lose_by_key(keys));
+        killing.spawn(killer.inject_on_key(keys));
         match self.is_headless {
             true => pages.words.iter().for_each(|words| progress.say(words)),
-            false => self.introduce(&pages.words, out)?,
+            false => self.print_welcome(&pages.words, out)?,
         }
         let console = ConsoleArgs {
             welcome: pages.words.clone(),
@@ -127,8 +127,8 @@ impl Run<'_> {
         if self.is_headless && self.args.duration.is_none() && are_restored {
             // On a busy machine, restarted sites take longer to return to service.
             tokio::select! {
-                done = all_done(&mut killing) => done?,
-                () = sleep(BACK_WITHIN) => {}
+                done = join_kill_tasks(&mut killing) => done?,
+                () = sleep(RECOVERY_TIMEOUT) => {}
                 () = self.stop.asked() => {}
             }
         }
@@ -138,11 +138,11 @@ impl Run<'_> {
         if !floor.mend().await {
             progress.say(tr!("it did not come back in time"));
         }
-        self.say_news(&floor, began, out, progress)?;
+        self.print_events(&floor, began, out, progress)?;
         // Take the measurements at the end of the arrival period.
         let duration = began.elapsed();
         let mut board = floor.readers.look().await;
-        for _ in 0..LOOKS_MAX {
+        for _ in 0..POLL_RETRIES_MAX {
             // The queue read may time out on a busy machine.
             if board.queues.is_empty() {
                 board = floor.readers.look().await;
@@ -156,34 +156,35 @@ impl Run<'_> {
             progress.say(tr!("some agents could not log out in time"));
         }
         // The kill tasks end with the phase; restarted nodes keep running.
-        all_done(&mut killing).await?;
-        all_done(&mut watching).await?;
+        join_kill_tasks(&mut killing).await?;
+        join_kill_tasks(&mut watching).await?;
         if !floor.leave().await {
             progress.say(tr!("some commands have no outcome yet"));
         }
-        self.say_news(&floor, began, out, progress)?;
-        machines.intact().map_err(|error| local(&error))?;
+        self.print_events(&floor, began, out, progress)?;
+        machines.check_no_crash().map_err(|error| local(&error))?;
         progress.say(tr!("comparing what was acknowledged with what the cluster knows…"));
         let open = floor.shared.ledger.open();
         let lost = verify::lost(&floor.client, open).await.map_err(silent)?;
         let running = machines.running();
-        let (hash, last_applied) = verify::equal(&floor.readers, &running, EQUAL_WITHIN).await;
+        let (hash, last_applied) =
+            verify::equal(&floor.readers, &running, CONVERGENCE_TIMEOUT).await;
         // A node that died meanwhile was not fully compared.
-        machines.intact().map_err(|error| local(&error))?;
+        machines.check_no_crash().map_err(|error| local(&error))?;
         let twice = floor.shared.ledger.twice();
-        let verified = Verified { lost, twice, hash, last_applied };
-        Ok(Report::new(Material {
+        let verified = VerificationResult { lost, twice, hash, last_applied };
+        Ok(Report::new(ReportInputs {
             seed: self.args.seed,
             duration,
             board: &board,
             occupancy,
             counts,
-            running: &machines.running_by_city(),
+            running: &machines.running_by_site(),
             leader_changes,
             failovers: floor.shared.failovers.measured(),
             alone: floor.shared.alone(),
             verified: &verified,
-            is_told: self.tells_on_output(),
+            is_told: self.prints_events_to_stdout(),
         }))
     }
 
@@ -191,7 +192,7 @@ impl Run<'_> {
     async fn open(
         &self,
         floor: &mut Floor,
-        badges: &Badges,
+        badges: &ClientIdentities,
         progress: &mut Progress<'_>,
     ) -> Result<Pages, Failure> {
         floor.wait_for_cluster().await.map_err(|error| not_open(&error))?;
@@ -208,7 +209,7 @@ impl Run<'_> {
         Ok(pages)
     }
 
-    fn introduce(&self, welcome: &[String], out: &mut impl Write) -> Result<(), Failure> {
+    fn print_welcome(&self, welcome: &[String], out: &mut impl Write) -> Result<(), Failure> {
         let about = language::text(
             "Three cities on this machine share one queue of contacts and one roster of agents.\n\
              Five nodes keep them, each a process of its own; customers call, chat and lose\n\
@@ -217,7 +218,7 @@ impl Run<'_> {
         let mut lines = vec![about.into_owned()];
         lines.extend_from_slice(welcome);
         lines.push(tr!("Leaving the console (q), or Ctrl-C, ends it.").to_owned());
-        if is_attended() {
+        if is_interactive() {
             let key = tr!("Press K to lose a city, and see what becomes of its callers");
             lines.push(format!("{key}."));
             lines.push(tr!("Press C to cut it off instead: it serves its own callers.").to_owned());
@@ -229,13 +230,13 @@ impl Run<'_> {
 
     /// Returns whether events go to standard output ahead of the summary. JSON output must not be
     /// mixed with them.
-    fn tells_on_output(&self) -> bool {
+    fn prints_events_to_stdout(&self) -> bool {
         self.is_headless && self.args.output != Output::Json
     }
 
     /// Reports real calls and, in headless mode, all other events. Returns `false` if the output
     /// was closed.
-    fn say_news(
+    fn print_events(
         &self,
         floor: &Floor,
         began: Instant,
@@ -249,7 +250,7 @@ impl Run<'_> {
         floor.shared.calls.news().into_iter().for_each(|call| progress.say(&line(call)));
         let news = if self.is_headless { floor.shared.news() } else { Vec::new() };
         for event in news {
-            if !self.tells_on_output() {
+            if !self.prints_events_to_stdout() {
                 progress.say(&line(event));
             } else if !write_line(&line(event), out)? {
                 return Ok(false);
@@ -262,16 +263,16 @@ impl Run<'_> {
     async fn watch(
         &self,
         floor: &Floor,
-        machines: &Machines,
+        machines: &NodeProcesses,
         began: Instant,
         console: ConsoleArgs,
         out: &mut impl Write,
         progress: &mut Progress<'_>,
     ) -> Result<(), Failure> {
-        if !is_attended() || self.is_headless {
-            return self.tell(floor, machines, began, out, progress).await;
+        if !is_interactive() || self.is_headless {
+            return self.print_status_lines(floor, machines, began, out, progress).await;
         }
-        let mut console = Open::console(machines, console);
+        let mut console = AttachedConsole::console(machines, console);
         progress.console = Some(console.notes.clone());
         if let Some(words) = self.phones.words() {
             progress.say(&words);
@@ -279,7 +280,7 @@ impl Run<'_> {
         let mut nowhere = io::sink();
         let (over, is_open) = tokio::select! {
             left = &mut console.done => (left.unwrap_or(Ok(())), false),
-            over = self.tell(floor, machines, began, &mut nowhere, progress) => (over, true),
+            over = self.print_status_lines(floor, machines, began, &mut nowhere, progress) => (over, true),
         };
         progress.console = None;
         if is_open {
@@ -290,16 +291,16 @@ impl Run<'_> {
     }
 
     /// Writes a status line every second.
-    async fn tell(
+    async fn print_status_lines(
         &self,
         floor: &Floor,
-        machines: &Machines,
+        machines: &NodeProcesses,
         began: Instant,
         out: &mut impl Write,
         progress: &mut Progress<'_>,
     ) -> Result<(), Failure> {
         let end = self.duration.map(|duration| began + duration);
-        let mut ticks = interval(LOOK_EVERY);
+        let mut ticks = interval(CHECK_INTERVAL);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             tokio::select! {
@@ -307,10 +308,10 @@ impl Run<'_> {
                 () = sleep_until(end.unwrap_or(began)), if end.is_some() => return Ok(()),
                 () = self.stop.asked() => return Ok(()),
             }
-            if !self.say_news(floor, began, out, progress)? {
+            if !self.print_events(floor, began, out, progress)? {
                 return Ok(());
             }
-            machines.intact().map_err(|error| local(&error))?;
+            machines.check_no_crash().map_err(|error| local(&error))?;
             if self.is_headless {
                 continue;
             }
@@ -323,12 +324,12 @@ impl Run<'_> {
 }
 
 /// Returns whether the terminal supports the console.
-fn is_attended() -> bool {
+fn is_interactive() -> bool {
     io::stdin().is_terminal() && io::stdout().is_terminal() && !admin_tui::is_dumb()
 }
 
 /// Waits for all kill tasks and their narrations.
-async fn all_done(killing: &mut JoinSet<Result<(), LocalError>>) -> Result<(), Failure> {
+async fn join_kill_tasks(killing: &mut JoinSet<Result<(), LocalError>>) -> Result<(), Failure> {
     while let Some(killed) = killing.join_next().await {
         killed.unwrap_or(Ok(())).map_err(|error| local(&error))?;
     }
@@ -340,6 +341,6 @@ fn write_line(line: &str, out: &mut impl Write) -> Result<bool, Failure> {
     match writeln!(out, "{line}").and_then(|()| out.flush()) {
         Ok(()) => Ok(true),
         Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(false),
-        Err(error) => Err(no_output(&error)),
+        Err(error) => Err(output_failure(&error)),
     }
 }

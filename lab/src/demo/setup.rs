@@ -11,9 +11,9 @@ use tokio::task::spawn_blocking;
 use tokio::time::{Instant, sleep};
 
 use super::failures::{floor as not_open, local};
-use super::floor::{Badges, FloorError, NodeAddress};
+use super::floor::{ClientIdentities, FloorError, NodeAddress};
 use super::folder::Folder;
-use super::kills::Machines;
+use super::kills::NodeProcesses;
 use super::plan::{CITIES, NODES};
 use super::progress::Progress;
 use super::telephone::Telephone;
@@ -21,8 +21,8 @@ use super::timing;
 use crate::local::{LocalCluster, LocalError, LocalPlan};
 
 /// Timeout for a node to start listening.
-const LISTEN_WITHIN: Duration = Duration::from_secs(30);
-const LOOK_EVERY: Duration = Duration::from_millis(20);
+const LISTEN_TIMEOUT: Duration = Duration::from_secs(30);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// Bootstraps the cluster and starts its nodes. The cluster's name includes the SIP address to
 /// call, if any.
@@ -31,8 +31,9 @@ pub(super) async fn set_up(
     profile: Option<&'static str>,
     telephone: Option<&Telephone>,
     progress: &mut Progress<'_>,
-) -> Result<(Machines, Arc<Badges>, Vec<NodeAddress>), Failure> {
-    let daemon = Daemon::this_program().map_err(|error| local(&LocalError::Myself(error)))?;
+) -> Result<(NodeProcesses, Arc<ClientIdentities>, Vec<NodeAddress>), Failure> {
+    let daemon =
+        Daemon::for_current_exe().map_err(|error| local(&LocalError::CurrentExe(error)))?;
     progress.say(tr!("founding a cluster of three cities…"));
     let path = folder.path().to_owned();
     let call = telephone.map(Telephone::uri);
@@ -52,24 +53,24 @@ pub(super) async fn set_up(
             settings: String::new(),
         };
         let mut cluster = LocalCluster::found(daemon, &path, &plan)?;
-        let badges = Badges::issue(&cluster, call.is_some())?;
+        let badges = ClientIdentities::issue(&cluster, call.is_some())?;
         for node in cluster.nodes() {
             cluster.start(node)?;
         }
         Ok::<_, FloorError>((cluster, badges))
     });
     let (cluster, badges) = founded.await?.map_err(|error| not_open(&error))?;
-    let machines = Machines::new(cluster);
+    let machines = NodeProcesses::new(cluster);
     let mut addresses = Vec::new();
     let nodes = machines.cluster().nodes();
-    let until = Instant::now() + LISTEN_WITHIN;
+    let until = Instant::now() + LISTEN_TIMEOUT;
     for node in nodes {
         while !machines.cluster().is_up(node).map_err(|error| local(&error))? {
             if Instant::now() >= until {
                 let late = machines.cluster().stuck(node, tr!("does not listen"));
                 return Err(local(&late));
             }
-            sleep(LOOK_EVERY).await;
+            sleep(POLL_INTERVAL).await;
         }
         let cluster = machines.cluster();
         let site = cluster.site(node).map_or(String::new(), |site| site.as_str().to_owned());

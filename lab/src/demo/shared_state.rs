@@ -82,7 +82,7 @@ impl SharedState {
     }
 
     /// Returns the latest transient error.
-    pub fn last_trouble(&self) -> Option<String> {
+    pub fn last_transient_error(&self) -> Option<String> {
         self.trouble.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
@@ -99,7 +99,7 @@ pub enum Phase {
     /// Customers arrive and agents answer.
     Open,
     /// Like `Open`, while waiting for a partitioned site to return.
-    Mending,
+    Healing,
     /// Arrivals have stopped; agents finish and log out.
     Closing,
     /// Clients disconnect.

@@ -26,14 +26,14 @@ const CONTACTS_MAX: u32 = 1_000;
 
 /// A contact's state, reduced to what the narration needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Fate {
+enum CallerState {
     /// Not yet answered. `in_line` is set if it is not ringing either.
     Waits {
         place: (i64, u64),
         in_line: bool,
         transfers: u32,
     },
-    Talks {
+    InConversation {
         transfers: u32,
     },
     /// Ended normally by the customer or agent.
@@ -44,11 +44,11 @@ enum Fate {
     Unknown,
 }
 
-impl Fate {
+impl CallerState {
     fn of(contact: &api::ContactStatus) -> Self {
         let transfers = contact.transfers;
         match &*contact.stage {
-            "connected" | "held" => Self::Talks { transfers },
+            "connected" | "held" => Self::InConversation { transfers },
             "wrap-up" => Self::Over,
             stage => Self::Waits {
                 place: (contact.effective_ms, contact.seq),
@@ -114,7 +114,7 @@ impl Facts {
 /// The contacts waiting or talking just before a loss, and what has happened to them since.
 #[derive(Debug, Default)]
 pub(super) struct Callers {
-    before: BTreeMap<String, Fate>,
+    before: BTreeMap<String, CallerState>,
     /// Contacts whose fate is final.
     settled: BTreeSet<String>,
     misplaced: BTreeSet<String>,
@@ -125,12 +125,12 @@ impl Callers {
     /// Takes a snapshot of the contacts waiting and talking now.
     pub async fn look(client: &Client) -> Result<Self, ClientError> {
         let live = live(client).await?;
-        let before = live.into_iter().filter(|(_, fate)| *fate != Fate::Over).collect();
+        let before = live.into_iter().filter(|(_, fate)| *fate != CallerState::Over).collect();
         Ok(Self { before, ..Self::default() })
     }
 
     /// Rechecks the contacts and returns the updated counts.
-    pub async fn look_again(
+    pub async fn recheck_contacts(
         &mut self,
         client: &Client,
         ledger: &Ledger,
@@ -141,26 +141,32 @@ impl Callers {
         let mut fates = live(client).await?;
         wanted.retain(|id| !fates.contains_key(id));
         let found = verify::find(client, wanted.into_iter().collect()).await?;
-        fates.extend(found.into_iter().map(|(id, answer)| (id, Fate::found(answer))));
-        let lost = fates.values().filter(|fate| **fate == Fate::Unknown).count();
+        fates.extend(found.into_iter().map(|(id, answer)| (id, CallerState::found(answer))));
+        let lost = fates.values().filter(|fate| **fate == CallerState::Unknown).count();
         fates.iter().for_each(|(id, fate)| self.judge(id, *fate));
         Ok(Facts { lost, ..self.facts() })
     }
 
-    fn judge(&mut self, id: &str, now: Fate) {
+    fn judge(&mut self, id: &str, now: CallerState) {
         let Some(before) = self.before.get(id).filter(|_| !self.settled.contains(id)) else {
             return;
         };
         let id = id.to_owned();
         match (*before, now) {
-            (_, Fate::Unknown) => {}
-            (Fate::Waits { place, .. }, Fate::Waits { place: now, .. }) if now <= place => {}
-            (Fate::Waits { .. }, Fate::Waits { .. } | Fate::Cut) => _ = self.misplaced.insert(id),
-            (Fate::Waits { .. }, _) => _ = self.settled.insert(id),
-            (Fate::Talks { .. }, Fate::Talks { .. }) => {}
-            (_, Fate::Over) => _ = self.settled.insert(id),
+            (_, CallerState::Unknown) => {}
+            (CallerState::Waits { place, .. }, CallerState::Waits { place: now, .. })
+                if now <= place => {}
+            (CallerState::Waits { .. }, CallerState::Waits { .. } | CallerState::Cut) => {
+                _ = self.misplaced.insert(id)
+            }
+            (CallerState::Waits { .. }, _) => _ = self.settled.insert(id),
+            (CallerState::InConversation { .. }, CallerState::InConversation { .. }) => {}
+            (_, CallerState::Over) => _ = self.settled.insert(id),
             // The agent transferred the customer.
-            (Fate::Talks { transfers }, Fate::Waits { transfers: now, .. }) if now > transfers => {
+            (
+                CallerState::InConversation { transfers },
+                CallerState::Waits { transfers: now, .. },
+            ) if now > transfers => {
                 self.settled.insert(id);
             }
             _ => _ = self.cut.insert(id),
@@ -169,8 +175,8 @@ impl Callers {
 
     /// Returns the counts, except for lost contacts.
     pub fn facts(&self) -> Facts {
-        let waits = |fate: &&Fate| matches!(fate, Fate::Waits { in_line: true, .. });
-        let talks = |fate: &&Fate| matches!(fate, Fate::Talks { .. });
+        let waits = |fate: &&CallerState| matches!(fate, CallerState::Waits { in_line: true, .. });
+        let talks = |fate: &&CallerState| matches!(fate, CallerState::InConversation { .. });
         Facts {
             waited: self.before.values().filter(waits).count(),
             misplaced: self.misplaced.len(),
@@ -182,14 +188,14 @@ impl Callers {
 }
 
 /// Returns all live contacts.
-async fn live(client: &Client) -> Result<BTreeMap<String, Fate>, ClientError> {
+async fn live(client: &Client) -> Result<BTreeMap<String, CallerState>, ClientError> {
     let ask = api::ListContactsRequest {
         linearizable: true,
         page_size: CONTACTS_MAX,
         ..Default::default()
     };
     let listed = client.ask(ask).await?.contacts.into_iter();
-    Ok(listed.map(|contact| (contact.id.clone(), Fate::of(&contact))).collect())
+    Ok(listed.map(|contact| (contact.id.clone(), CallerState::of(&contact))).collect())
 }
 
 #[cfg(test)]
@@ -198,18 +204,21 @@ mod tests {
 
     use super::*;
 
-    fn waits(effective_ms: i64, seq: u64, stage: &str) -> Fate {
+    fn waits(effective_ms: i64, seq: u64, stage: &str) -> CallerState {
         let stage = stage.to_owned();
-        Fate::of(&api::ContactStatus { effective_ms, seq, stage, ..Default::default() })
+        CallerState::of(&api::ContactStatus { effective_ms, seq, stage, ..Default::default() })
     }
 
-    fn talks() -> Fate {
-        Fate::of(&api::ContactStatus { stage: "held".into(), ..Default::default() })
+    fn talks() -> CallerState {
+        CallerState::of(&api::ContactStatus { stage: "held".into(), ..Default::default() })
     }
 
-    fn closed(outcome: Outcome) -> Fate {
+    fn closed(outcome: Outcome) -> CallerState {
         let closed = stored::ClosedContact { outcome: outcome.into(), ..Default::default() };
-        Fate::found(Some(api::GetContactResponse { closed: Some(closed), ..Default::default() }))
+        CallerState::found(Some(api::GetContactResponse {
+            closed: Some(closed),
+            ..Default::default()
+        }))
     }
 
     /// Returns six callers before a loss: three waiting, one ringing and two talking.
@@ -271,7 +280,7 @@ mod tests {
         let mut callers = callers();
         let passed_on =
             api::ContactStatus { transfers: 1, stage: "queued".into(), ..Default::default() };
-        callers.judge("talks", Fate::of(&passed_on));
+        callers.judge("talks", CallerState::of(&passed_on));
         assert_eq!(facts(&callers), (3, 0, 2, 0));
     }
 

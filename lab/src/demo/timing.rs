@@ -7,10 +7,10 @@ use std::thread::{self, available_parallelism};
 use std::time::{Duration, Instant};
 
 /// Duration of the load probe.
-const WATCHED_FOR: Duration = Duration::from_millis(200);
+const PROBE_DURATION: Duration = Duration::from_millis(200);
 /// Maximum run-queue wait during the probe. Alongside a build, the wait is half the probe's
 /// duration.
-const WAITS_MAX: Duration = Duration::from_millis(50);
+const RUN_QUEUE_WAIT_MAX: Duration = Duration::from_millis(50);
 
 /// Returns the timing profile with the fastest failover that still keeps a stable leader on this
 /// machine.
@@ -20,7 +20,7 @@ pub(super) fn profile() -> &'static str {
         let all: Vec<_> = (0..threads).map(|_| scope.spawn(waits)).collect();
         all.into_iter().map(|one| one.join().unwrap_or_default()).max()
     });
-    match waited > Some(WAITS_MAX) {
+    match waited > Some(RUN_QUEUE_WAIT_MAX) {
         true => "wan",
         false => "metro",
     }
@@ -28,16 +28,16 @@ pub(super) fn profile() -> &'static str {
 
 /// Spins for the probe's duration and returns the time spent waiting for a CPU.
 fn waits() -> Duration {
-    let (begun, before) = (Instant::now(), in_line());
-    while begun.elapsed() < WATCHED_FOR {
+    let (begun, before) = (Instant::now(), run_queue_wait());
+    while begun.elapsed() < PROBE_DURATION {
         std::hint::spin_loop();
     }
-    in_line().saturating_sub(before)
+    run_queue_wait().saturating_sub(before)
 }
 
 /// Returns this thread's cumulative run-queue wait, or zero if unavailable. This is the second
 /// field of `schedstat` (Linux, `Documentation/scheduler/sched-stats.rst`).
-fn in_line() -> Duration {
+fn run_queue_wait() -> Duration {
     let told = fs::read_to_string("/proc/thread-self/schedstat").unwrap_or_default();
     let ns = told.split_whitespace().nth(1).and_then(|ns| ns.parse().ok());
     Duration::from_nanos(ns.unwrap_or_default())

@@ -12,21 +12,21 @@ use std::time::Duration;
 use super::dice::Dice;
 
 /// Arrivals per second across all sites. Sixty agents can serve about 6.
-pub(super) const MEAN_PER_S: f64 = 20.0;
+pub(super) const ARRIVALS_PER_S: f64 = 20.0;
 const SHARES: [f64; 3] = [0.42, 0.34, 0.24];
 
 /// Standard deviation of the logarithm of handling times.
 const SIGMA: f64 = 0.6;
 /// Fraction of customers with gold status.
-const GOLD: f64 = 0.08;
+const GOLD_SHARE: f64 = 0.08;
 /// Fraction of customers who require English.
-const ENGLISH: f64 = 0.06;
+const ENGLISH_SHARE: f64 = 0.06;
 /// Fraction of conversations ended by the customer.
-const CUSTOMER_ENDS: f64 = 0.5;
+const CUSTOMER_HANG_UP_SHARE: f64 = 0.5;
 /// Fraction of conversations put on hold midway.
-const ON_HOLD: f64 = 0.08;
+const HOLD_SHARE: f64 = 0.08;
 /// Fraction of customers who request a callback instead of abandoning, if their queue offers one.
-const CALLED_BACK: f64 = 0.4;
+const CALLBACK_SHARE: f64 = 0.4;
 
 /// A contact type and its traffic parameters.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -118,7 +118,12 @@ impl Arrivals {
     /// Creates the arrivals for the site with zero-based index `city`.
     pub fn new(seed: u64, city: usize) -> Self {
         let share = SHARES.get(city).copied().unwrap_or(0.0);
-        Self { dice: Dice::new(seed, city as u64), rate: MEAN_PER_S * share, at_s: 0.0, number: 0 }
+        Self {
+            dice: Dice::new(seed, city as u64),
+            rate: ARRIVALS_PER_S * share,
+            at_s: 0.0,
+            number: 0,
+        }
     }
 }
 
@@ -138,13 +143,13 @@ impl Iterator for Arrivals {
             at: Duration::from_secs_f64(self.at_s),
             number: self.number,
             kind,
-            gold: dice.happens(GOLD),
-            english: dice.happens(ENGLISH),
+            gold: dice.happens(GOLD_SHARE),
+            english: dice.happens(ENGLISH_SHARE),
             patience: seconds(dice.exponential(kind.patience_s)),
-            called_back: kind.calls_back && dice.happens(CALLED_BACK),
+            called_back: kind.calls_back && dice.happens(CALLBACK_SHARE),
             talk: seconds(dice.lognormal(kind.talk_s, SIGMA)),
-            hold: !kind.chat && dice.happens(ON_HOLD),
-            customer_ends: dice.happens(CUSTOMER_ENDS),
+            hold: !kind.chat && dice.happens(HOLD_SHARE),
+            customer_ends: dice.happens(CUSTOMER_HANG_UP_SHARE),
             wrap_up: seconds(dice.lognormal(kind.wrap_up_s, SIGMA)),
         })
     }
@@ -180,7 +185,7 @@ mod tests {
     #[test]
     fn arrival_rate_matches_mean_every_minute() {
         let all: Vec<_> = (0..3).flat_map(|city| come(7, city)).collect();
-        let expected = MEAN_PER_S * 60.0;
+        let expected = ARRIVALS_PER_S * 60.0;
         for minute in 0..10 {
             let count = all.iter().filter(|customer| customer.at.as_secs() / 60 == minute).count();
             // Within four standard deviations of a Poisson count.

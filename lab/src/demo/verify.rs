@@ -14,12 +14,12 @@ use super::board::Readers;
 /// Queries in flight.
 const AT_ONCE: usize = 8;
 /// Interval at which the nodes are compared.
-const COMPARE_EVERY: Duration = Duration::from_millis(50);
+const COMPARE_INTERVAL: Duration = Duration::from_millis(50);
 /// Number of log indices whose hashes are retained.
 const INDEXES_KEPT: usize = 1_024;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Verified {
+pub(super) struct VerificationResult {
     /// Contacts that were acknowledged but are unknown to the cluster.
     pub lost: Vec<String>,
     /// Contacts that two agents held at once.
@@ -44,7 +44,7 @@ pub(super) async fn find(
     client: &Client,
     contacts: Vec<String>,
 ) -> Result<Vec<(String, Option<api::GetContactResponse>)>, ClientError> {
-    let asked = contacts.into_iter().map(|contact| find_one(client.clone(), contact));
+    let asked = contacts.into_iter().map(|contact| look_up_contact(client.clone(), contact));
     let mut answers = stream::iter(asked).buffered(AT_ONCE);
     let mut found = Vec::new();
     while let Some(answer) = answers.next().await {
@@ -53,7 +53,7 @@ pub(super) async fn find(
     Ok(found)
 }
 
-async fn find_one(
+async fn look_up_contact(
     client: Client,
     contact: String,
 ) -> Result<(String, Option<api::GetContactResponse>), ClientError> {
@@ -79,7 +79,7 @@ pub(super) async fn equal(
     within: Duration,
 ) -> (Option<String>, u64) {
     let until = Instant::now() + within;
-    let mut seen = Seen::default();
+    let mut seen = ObservedHashes::default();
     loop {
         let board = readers.look().await;
         for (node, said) in &board.nodes {
@@ -93,15 +93,15 @@ pub(super) async fn equal(
         if Instant::now() >= until {
             return (None, seen.last());
         }
-        sleep(COMPARE_EVERY).await;
+        sleep(COMPARE_INTERVAL).await;
     }
 }
 
 /// Each node's hash, by log index.
 #[derive(Default)]
-struct Seen(BTreeMap<u64, BTreeMap<u64, String>>);
+struct ObservedHashes(BTreeMap<u64, BTreeMap<u64, String>>);
 
-impl Seen {
+impl ObservedHashes {
     fn note(&mut self, node: u64, index: u64, hash: &str) {
         self.0.entry(index).or_default().insert(node, hash.to_owned());
         if self.0.len() > INDEXES_KEPT {
@@ -129,7 +129,7 @@ mod tests {
 
     #[test]
     fn nodes_are_compared_at_common_index() {
-        let mut seen = Seen::default();
+        let mut seen = ObservedHashes::default();
         seen.note(1, 10, "a");
         seen.note(2, 11, "b");
         assert_eq!(seen.judge(&[1, 2]), None);

@@ -35,7 +35,7 @@ const LOG_LINES_SHOWN: usize = 10;
 pub enum LocalError {
     /// The current executable could not be located.
     #[error("{}", tr!("this program cannot be found: {error}", error = .0))]
-    Myself(io::Error),
+    CurrentExe(io::Error),
     #[error("{path}: {error}")]
     File {
         path: String,

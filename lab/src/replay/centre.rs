@@ -25,7 +25,7 @@ use admin_tui::centre_file::{
 use language::{rejection, tr};
 
 use super::calls::{Call, CallLog, Ending};
-use super::outcome::TARGET;
+use super::outcome::SERVICE_LEVEL_THRESHOLD;
 
 /// The gateway principal for all desktops.
 pub const DESKTOPS: &str = "desktops";
@@ -45,15 +45,15 @@ pub enum CentreError {
     #[error("{}", tr!("no answered call names its server, so there are no agents"))]
     NoAgents,
     #[error("{}", tr!("there is no city"))]
-    NoCities,
+    NoSites,
     /// A name is invalid.
     #[error("{}", rejection(.0))]
     Refused(#[from] Rejection),
 }
 
-pub fn centre_of(log: &CallLog, cities: &[SiteId]) -> Result<CentreFile, CentreError> {
+pub fn derive_centre(log: &CallLog, cities: &[SiteId]) -> Result<CentreFile, CentreError> {
     if cities.is_empty() {
-        return Err(CentreError::NoCities);
+        return Err(CentreError::NoSites);
     }
     let agents = queues_by_agent(&log.calls, &log.queues)?;
     let mut file = CentreFile::default();
@@ -133,7 +133,7 @@ fn queue(id: &QueueId, name: &Label, has_priorities: bool) -> Result<QueueEntry,
         wrap_up: Some(Duration(Millis::ZERO)),
         target: Some(TargetEntry {
             percent: TARGET_PERCENT,
-            within: Duration(TARGET),
+            within: Duration(SERVICE_LEVEL_THRESHOLD),
             short_abandon: None,
         }),
         head_starts,
@@ -161,14 +161,14 @@ mod tests {
     }
 
     fn centre(log: &CallLog, cities: &[SiteId]) -> CentreFile {
-        centre_of(log, cities).expect("a centre")
+        derive_centre(log, cities).expect("a centre")
     }
 
     #[test]
     fn centre_requires_agents_and_sites() {
         let nobody = CallLog::default();
-        assert_eq!(centre_of(&nobody, &cities(&["kyiv"])), Err(CentreError::NoAgents));
-        assert_eq!(centre_of(&nobody, &[]), Err(CentreError::NoCities));
+        assert_eq!(derive_centre(&nobody, &cities(&["kyiv"])), Err(CentreError::NoAgents));
+        assert_eq!(derive_centre(&nobody, &[]), Err(CentreError::NoSites));
     }
 
     #[test]

@@ -20,7 +20,7 @@ const FILES_MAX: usize = 500;
 /// Number of leading bytes used to detect a file's format.
 const HEAD_BYTES: u64 = 1 << 16;
 /// The gzip magic number.
-const GZIP: [u8; 2] = [0x1f, 0x8b];
+const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
 
 struct LogFile<'a> {
     path: &'a Path,
@@ -57,7 +57,7 @@ impl<'a> LogFile<'a> {
     fn open(path: &'a Path, encoding: Option<&'static Encoding>) -> Result<Self, Failure> {
         let begin = || -> io::Result<(Vec<u8>, Box<dyn Read>)> {
             let mut file = BufReader::new(proto::files::open(path)?);
-            let mut rest: Box<dyn Read> = match file.fill_buf()?.starts_with(&GZIP) {
+            let mut rest: Box<dyn Read> = match file.fill_buf()?.starts_with(&GZIP_MAGIC) {
                 true => Box::new(MultiGzDecoder::new(file)),
                 false => Box::new(file),
             };

@@ -50,7 +50,7 @@ pub fn idle_while_waiting(calls: &[Call], shifts: &[Shift]) -> Option<f64> {
             let these = gaps[first..].iter().take_while(|gap| gap.0 < wait.1);
             these.filter_map(|gap| overlap(wait, *gap))
         });
-        in_vain += union(idle.collect());
+        in_vain += union_length_ms(idle.collect());
     }
     (waited > 0).then(|| in_vain as f64 / waited as f64)
 }
@@ -77,7 +77,7 @@ fn gaps(whole: Interval, talks: &[Interval]) -> Vec<Interval> {
 }
 
 /// Returns the length of the union of the intervals, in milliseconds.
-fn union(mut intervals: Vec<Interval>) -> u64 {
+fn union_length_ms(mut intervals: Vec<Interval>) -> u64 {
     intervals.sort_unstable();
     let mut covered = 0;
     let mut up_to = LogTime(0);
@@ -108,6 +108,6 @@ mod tests {
 
     #[test]
     fn overlapping_idle_time_counts_once() {
-        assert_eq!(union(at(&[(0, 10), (5, 15), (20, 30), (21, 22)])), 25);
+        assert_eq!(union_length_ms(at(&[(0, 10), (5, 15), (20, 30), (21, 22)])), 25);
     }
 }

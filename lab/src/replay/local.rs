@@ -12,10 +12,10 @@ use acd::reply::Reply;
 use acd::text::Label;
 use acd::time::LogTime;
 
-use super::play::{Pace, Turn, Venue, play};
+use super::play::{Pace, ReplayTarget, Turn, play};
 use super::timeline::by_rule;
 use super::world::World;
-use super::{Replayed, Script};
+use super::{ReplayResults, Script};
 use crate::replay::Speed;
 
 /// Replays calls through an in-process centre configured by `commands`.
@@ -24,7 +24,7 @@ pub(super) fn replay(
     commands: Vec<Command>,
     speed: Speed,
     explain: Option<&ContactId>,
-) -> Result<Replayed, Rejection> {
+) -> Result<ReplayResults, Rejection> {
     let mut process = InProcess { centre: Centre::new(), index: 0, now: script.start };
     let nodes = process.configure(script.cities, commands)?;
     let mut world = World::new(script.calls, &script.shifts, script.cities, &script.homes, &nodes)?;
@@ -34,7 +34,7 @@ pub(super) fn replay(
     let runtime = runtime.map_err(|_| Rejection::LimitReached { what: "threads", max: 0 })?;
     let played = runtime.block_on(play(&mut process, &mut world, pace, explain, |_, _| {}))?;
     let state_hash = format!("{:032x}", process.centre.state_hash());
-    Ok(Replayed { played, state_hash, state_hash_equal: None })
+    Ok(ReplayResults { played, state_hash, state_hash_equal: None })
 }
 
 struct InProcess {
@@ -85,7 +85,7 @@ impl InProcess {
     }
 }
 
-impl Venue for InProcess {
+impl ReplayTarget for InProcess {
     type Error = Rejection;
 
     async fn next_deadline(&mut self) -> Result<Option<LogTime>, Rejection> {

@@ -33,7 +33,7 @@ use acd::time::{LogTime, Millis};
 use admin_tui::centre_file::{CentreFile, CentreFileError};
 use admin_tui::{Answer, ErrorCode, Failure, print};
 use calls::{Call, CallLog};
-use centre::{CentreError, centre_of};
+use centre::{CentreError, derive_centre};
 use language::{rejection, tr};
 use play::Played;
 use report::Report;
@@ -41,10 +41,10 @@ use shifts::{Shift, shifts};
 
 pub use args::{ReplayArgs, Speed};
 
-use crate::testbed::Judged;
+use crate::testbed::Verifiable;
 
 /// Time allowed for configuring the centre before the first call.
-const LEAD: Millis = Millis::seconds(1);
+const SETUP_LEAD_TIME: Millis = Millis::seconds(1);
 
 /// The input to a replay: the calls, and the centre and shifts derived from them.
 struct Script<'a> {
@@ -59,7 +59,7 @@ struct Script<'a> {
 }
 
 /// The results of a replay.
-struct Replayed {
+struct ReplayResults {
     played: Played,
     /// The final state hash, in hexadecimal.
     state_hash: String,
@@ -67,7 +67,7 @@ struct Replayed {
     state_hash_equal: Option<bool>,
 }
 
-impl Judged for Replayed {
+impl Verifiable for ReplayResults {
     fn broken_promises(&self) -> Option<String> {
         let ledger = &self.played.ledger;
         let (lost, twice) = (ledger.lost(), ledger.double_offered());
@@ -94,7 +94,8 @@ pub fn run(args: &ReplayArgs, err: &mut dyn Write) -> Result<Answer, Failure> {
     check_cities(&args.cities)?;
     let from = files::listed(&args.files);
     let log = files::read_log(&args.files, args.encoding)?;
-    let centre = centre_of(&log, &args.cities).map_err(|error| no_centre(&from, &error))?;
+    let centre =
+        derive_centre(&log, &args.cities).map_err(|error| centre_failure(&from, &error))?;
     let commands = centre.to_commands(log_start(&log.calls)).map_err(|error| refused(&error))?;
     if args.print_centre {
         let toml = centre.to_toml().map_err(|error| refused(&error))?;
@@ -118,7 +119,7 @@ pub fn run(args: &ReplayArgs, err: &mut dyn Write) -> Result<Answer, Failure> {
         let explain = args.explain.as_ref();
         let replayed = local::replay(&script, commands, args.speed, explain);
         let replayed = replayed.map_err(|rejection| stopped(&rejection))?;
-        let failure = replayed.broken_promises().map(Failure::not_as_expected);
+        let failure = replayed.broken_promises().map(Failure::unexpected_response);
         (replayed, failure)
     } else {
         cluster::replay(&script, args, err)?
@@ -142,7 +143,7 @@ impl<'a> Script<'a> {
         let calls = &log.calls;
         let shifts = shifts(calls, log.day_begins);
         let first = calls.iter().map(Call::arrival).chain(shifts.iter().map(|s| s.from)).min();
-        let start = LogTime(first.unwrap_or_default().0.saturating_sub(LEAD.0));
+        let start = LogTime(first.unwrap_or_default().0.saturating_sub(SETUP_LEAD_TIME.0));
         let agents = centre.agents.iter();
         let homes = agents.map(|agent| (agent.id.0.clone(), agent.home_site.0.clone())).collect();
         Self { calls, cities, centre, shifts, homes, start }
@@ -190,13 +191,13 @@ fn refused(error: &CentreFileError) -> Failure {
     )
 }
 
-fn no_centre(from: &str, error: &CentreError) -> Failure {
+fn centre_failure(from: &str, error: &CentreError) -> Failure {
     let (code, remedy) = match error {
         CentreError::NoAgents => (
             ErrorCode::NoAgents,
             tr!("give a log in which at least one answered call has a server"),
         ),
-        CentreError::NoCities | CentreError::Refused { .. } => {
+        CentreError::NoSites | CentreError::Refused { .. } => {
             (ErrorCode::BadCities, tr!("give shorter names, as in --cities kyiv,lviv,dnipro"))
         }
     };

@@ -16,7 +16,7 @@ pub struct Outcome {
     /// Average speed of answer in seconds: the mean wait of answered calls, rounded to two
     /// decimals.
     pub asa_s: Option<f64>,
-    /// Answered within [`TARGET`] / offered, so that every abandoned call counts as a miss. Rounded
+    /// Answered within [`SERVICE_LEVEL_THRESHOLD`] / offered, so that every abandoned call counts as a miss. Rounded
     /// to four decimals.
     pub service_level_negative: Option<f64>,
     /// Abandoned / offered, rounded to four decimals.
@@ -26,7 +26,7 @@ pub struct Outcome {
 }
 
 /// The service level threshold.
-pub const TARGET: Millis = Millis::seconds(20);
+pub const SERVICE_LEVEL_THRESHOLD: Millis = Millis::seconds(20);
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Tally {
@@ -47,7 +47,7 @@ impl Tally {
     /// Records a call answered after `waited`.
     pub fn answer(&mut self, waited: Millis) {
         self.answered += 1;
-        self.answered_in_target += u64::from(waited <= TARGET);
+        self.answered_in_target += u64::from(waited <= SERVICE_LEVEL_THRESHOLD);
         self.answered_wait.0 += waited.0;
         self.wait_max = self.wait_max.max(Some(waited));
     }

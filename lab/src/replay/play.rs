@@ -25,7 +25,7 @@ use crate::replay::Speed;
 
 /// Harmless rejections of actions that come too late, because the caller has gone or the offer has
 /// ended.
-const TOO_LATE: [&str; 3] = ["stale-token", "wrong-state", "stale-session"];
+const STALE_REJECTIONS: [&str; 3] = ["stale-token", "wrong-state", "stale-session"];
 
 /// The centre's response to a command.
 pub(super) struct Turn {
@@ -36,7 +36,7 @@ pub(super) struct Turn {
 }
 
 /// A contact centre whose log time is controlled by the replay.
-pub(super) trait Venue {
+pub(super) trait ReplayTarget {
     /// The error that aborts a replay.
     type Error;
 
@@ -91,7 +91,7 @@ impl Pace {
 
 /// Runs all actions and deadlines in time order. `progress` receives the time and the number of
 /// calls so far.
-pub(super) async fn play<V: Venue>(
+pub(super) async fn play<V: ReplayTarget>(
     venue: &mut V,
     world: &mut World<'_>,
     pace: Pace,
@@ -121,7 +121,7 @@ pub(super) async fn play<V: Venue>(
             };
             let Turn { refused, events } = venue.ask(now, submission).await?;
             match refused {
-                Some(code) if TOO_LATE.contains(&code.as_str()) => {}
+                Some(code) if STALE_REJECTIONS.contains(&code.as_str()) => {}
                 Some(code) => *played.refused.entry(code).or_default() += 1,
                 None => {
                     if let Some(contact) = enqueued {
@@ -136,7 +136,7 @@ pub(super) async fn play<V: Venue>(
     Ok(played)
 }
 
-async fn learn<V: Venue>(
+async fn learn<V: ReplayTarget>(
     now: LogTime,
     events: &[Event],
     world: &mut World<'_>,
@@ -169,7 +169,7 @@ mod tests {
             Rejection::WrongState { contact: contact(), state: "closed" },
             Rejection::StaleSession { agent: "anat".into() },
         ] {
-            assert!(TOO_LATE.contains(&late.code()), "{late}");
+            assert!(STALE_REJECTIONS.contains(&late.code()), "{late}");
         }
     }
 }

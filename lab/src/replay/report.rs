@@ -5,7 +5,7 @@ use std::fmt::Write;
 
 use acd::ids::ContactId;
 use acd::time::Millis;
-use admin_tui::Printed;
+use admin_tui::Printable;
 use language::{in_context, tr};
 use serde::Serialize;
 
@@ -17,7 +17,7 @@ use super::observed::observed_outcome;
 use super::outcome::{Outcome, round};
 use super::shifts::shifts;
 use super::timeline::Timeline;
-use super::{Played, Replayed};
+use super::{Played, ReplayResults};
 use crate::decimal::{decimal, percent, seconds};
 use crate::replay::ReplayArgs;
 
@@ -89,8 +89,8 @@ struct LongWait {
 }
 
 impl Report {
-    pub(super) fn new(args: &ReplayArgs, log: &CallLog, replayed: &Replayed) -> Self {
-        let Replayed { played, state_hash, state_hash_equal } = replayed;
+    pub(super) fn new(args: &ReplayArgs, log: &CallLog, replayed: &ReplayResults) -> Self {
+        let ReplayResults { played, state_hash, state_hash_equal } = replayed;
         let Played { ledger, refused, timeline } = played;
         Self {
             file: listed(&args.files),
@@ -186,7 +186,7 @@ impl Report {
     }
 }
 
-impl Printed for Report {
+impl Printable for Report {
     fn table(&self) -> String {
         let mut text = String::new();
         // Writing to a String cannot fail.

@@ -54,7 +54,7 @@ mod tests {
     use test_support::{CALL_LOG, any_call_log};
 
     use super::*;
-    use crate::replay::calls::{CallLog, DAY_BEGINS};
+    use crate::replay::calls::{CallLog, WORKING_DAY_START};
 
     const HEADER: &str = "vru+line\tcall_id\tcustomer_id\tpriority\ttype\tdate\tvru_entry\t\
                           vru_exit\tq_start\tq_exit\tq_time\toutcome\tser_start\tser_exit\t\
@@ -81,7 +81,7 @@ mod tests {
             ("990201", "16:00:00", "16:00:00", "16:10:00", 600),
             ("990202", "8:00:00", "0:00:00", "0:00:00", 0),
         ]);
-        let shifts = shifts(&calls, DAY_BEGINS);
+        let shifts = shifts(&calls, WORKING_DAY_START);
         let [first, second] = shifts.as_slice() else { panic!("{shifts:?}") };
         assert_eq!(first.to.since(first.from), Millis::minutes(7 * 60 + 10));
         assert_eq!(first.date, jiff::civil::date(1999, 2, 1));
@@ -96,7 +96,7 @@ mod tests {
                 ("990202", "0:01:00", "0:01:00", "0:03:00", 120),
                 ("990202", "16:00:00", "16:00:00", "16:01:00", 60),
             ]),
-            DAY_BEGINS,
+            WORKING_DAY_START,
         );
         assert_eq!(shifts.len(), 2);
         assert_eq!(shifts[0].to.since(shifts[0].from), Millis::minutes(8 * 60 + 3));
@@ -105,9 +105,9 @@ mod tests {
     #[test]
     fn no_shift_lasts_full_day() {
         let log = CallLog::read(CALL_LOG.as_bytes()).expect("a call log");
-        assert_eq!(shifts(&log.calls, DAY_BEGINS).len(), 22);
+        assert_eq!(shifts(&log.calls, WORKING_DAY_START).len(), 22);
         let log = CallLog::read(any_call_log().as_slice()).expect("a call log");
-        for shift in shifts(&log.calls, DAY_BEGINS) {
+        for shift in shifts(&log.calls, WORKING_DAY_START) {
             assert!(shift.to.since(shift.from) < Millis::days(1), "{shift:?}");
         }
     }

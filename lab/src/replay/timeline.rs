@@ -20,12 +20,12 @@ use crate::decimal::decimal;
 pub struct Timeline {
     contact: String,
     /// The events, in order.
-    chapters: Vec<Chapter>,
+    chapters: Vec<TimelineEntry>,
 }
 
 /// One event in the timeline.
 #[derive(Clone, Debug, Serialize)]
-struct Chapter {
+struct TimelineEntry {
     /// The time, formatted as in the log.
     at: String,
     what: String,
@@ -68,7 +68,7 @@ impl Timeline {
         if contact.as_str() != self.contact {
             return;
         }
-        self.chapters.push(Chapter {
+        self.chapters.push(TimelineEntry {
             at: clock_time(now),
             what: describe(what),
             why_this_agent: match what {
@@ -82,7 +82,7 @@ impl Timeline {
     /// Writes the timeline as text.
     pub fn write(&self, text: &mut String) -> std::fmt::Result {
         writeln!(text, "{}", tr!("contact {contact}", contact = self.contact))?;
-        for Chapter { at, what, why_this_agent, why_it_waits } in &self.chapters {
+        for TimelineEntry { at, what, why_this_agent, why_it_waits } in &self.chapters {
             writeln!(text, "  {at}  {what}")?;
             if let Some(why) = why_this_agent {
                 writeln!(text, "            {}", tr!("this agent because: {why}", why))?;
@@ -126,10 +126,10 @@ fn describe(what: &ContactEvent) -> String {
         ContactEvent::Scheduled { until } => {
             tr!("will wait from {time}", time = clock_time(*until))
         }
-        ContactEvent::StepReached { step } => tr!("reached step {step}", step = number_of(*step)),
+        ContactEvent::StepReached { step } => tr!("reached step {step}", step = step_number(*step)),
         ContactEvent::PlaceChanged { from, to, step } => {
             let gained = seconds(Millis(from.saturating_sub(*to).unsigned_abs()));
-            let step = number_of(*step);
+            let step = step_number(*step);
             tr!("moved up by {gained} on reaching step {step}", gained, step)
         }
         ContactEvent::Spilled => tr!("need not stay at its own site any longer").into(),
@@ -210,7 +210,7 @@ fn describe(what: &ContactEvent) -> String {
 }
 
 /// Converts a zero-based step to its one-based display number.
-fn number_of(step: u8) -> u32 {
+fn step_number(step: u8) -> u32 {
     u32::from(step) + 1
 }
 
@@ -236,7 +236,7 @@ fn describe_reason(reason: &OfferReason) -> String {
         Strategy::MostSkilled => tr!("most skilled, levels sum to {key}", key),
         Strategy::RoundRobin => tr!("round robin, last offer {key}", key),
     };
-    let step = tr!("step {step}", step = number_of(*step));
+    let step = tr!("step {step}", step = step_number(*step));
     let grade = tr!("grade {grade}", grade = grade.get());
     let all = format!("{step}, {grade}, {site}, {strategy}");
     if *preferred { format!("{}, {all}", tr!("preferred")) } else { all }

@@ -25,9 +25,9 @@ use super::shifts::Shift;
 
 /// A scheduled action.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Act {
+enum ScheduledAction {
     /// A shift begins.
-    Come(usize),
+    StartShift(usize),
     /// A call arrives.
     Call(usize),
     /// A conversation ends.
@@ -51,8 +51,8 @@ pub struct World<'a> {
     typical_talk: BTreeMap<QueueId, Millis>,
     sessions: BTreeMap<AgentId, SessionEpoch>,
     shift_over: Label,
-    /// Scheduled actions, earliest first. Ties follow the order of [`Act`].
-    agenda: BinaryHeap<Reverse<(LogTime, Act)>>,
+    /// Scheduled actions, earliest first. Ties follow the order of [`ScheduledAction`].
+    agenda: BinaryHeap<Reverse<(LogTime, ScheduledAction)>>,
     /// Actions that are due immediately.
     now: VecDeque<Submission>,
 }
@@ -70,11 +70,11 @@ impl<'a> World<'a> {
         let node_of = |(agent, site): (&AgentId, &SiteId)| Some((agent.clone(), *nodes.get(site)?));
         let mut agenda = BinaryHeap::new();
         for (number, call) in calls.iter().enumerate() {
-            agenda.push(Reverse((call.arrival(), Act::Call(number))));
+            agenda.push(Reverse((call.arrival(), ScheduledAction::Call(number))));
         }
         for (number, shift) in shifts.iter().enumerate() {
-            agenda.push(Reverse((shift.from, Act::Come(number))));
-            agenda.push(Reverse((shift.to, Act::Leave(number))));
+            agenda.push(Reverse((shift.from, ScheduledAction::StartShift(number))));
+            agenda.push(Reverse((shift.to, ScheduledAction::Leave(number))));
         }
         Ok(Self {
             calls,
@@ -110,36 +110,37 @@ impl<'a> World<'a> {
         }
     }
 
-    fn perform(&mut self, now: LogTime, act: Act) {
+    fn perform(&mut self, now: LogTime, act: ScheduledAction) {
         match act {
-            Act::Come(shift) => {
+            ScheduledAction::StartShift(shift) => {
                 let agent = self.shifts[shift].agent.clone();
                 if let Some(node) = self.nodes.get(&agent).copied() {
                     self.at_desk(AgentCommand::LogIn { agent, node });
                 }
             }
-            Act::Leave(shift) => {
+            ScheduledAction::Leave(shift) => {
                 let agent = self.shifts[shift].agent.clone();
                 if let Some(epoch) = self.sessions.get(&agent).copied() {
                     let reason = self.shift_over.clone();
                     self.at_desk(AgentCommand::NotReady { agent, epoch, reason });
                 }
             }
-            Act::Call(number) => {
+            ScheduledAction::Call(number) => {
                 let call = &self.calls[number];
                 if let Some(patience) = call.patience() {
-                    self.agenda.push(Reverse((now.plus(patience), Act::GiveUp(number))));
+                    self.agenda
+                        .push(Reverse((now.plus(patience), ScheduledAction::GiveUp(number))));
                 }
-                self.at_edge(number, ContactCommand::Enqueue(enqueue(call)));
+                self.submit_as_ingress(number, ContactCommand::Enqueue(enqueue(call)));
             }
-            Act::GiveUp(number) => {
+            ScheduledAction::GiveUp(number) => {
                 // A caller who has been answered does not abandon.
                 if self.by_contact.contains_key(&self.calls[number].id) {
                     let contact = self.calls[number].id.clone();
-                    self.at_edge(number, ContactCommand::HangUp { contact });
+                    self.submit_as_ingress(number, ContactCommand::HangUp { contact });
                 }
             }
-            Act::Finish(number, token) => {
+            ScheduledAction::Finish(number, token) => {
                 let contact = self.calls[number].id.clone();
                 self.at_desk(WorkCommand::Complete {
                     contact,
@@ -155,7 +156,7 @@ impl<'a> World<'a> {
         self.now.push_back(Submission::new(self.desktops.clone(), command.into()));
     }
 
-    fn at_edge(&mut self, call: usize, command: ContactCommand) {
+    fn submit_as_ingress(&mut self, call: usize, command: ContactCommand) {
         let ingress = self.ingresses[call % self.ingresses.len()].clone();
         self.now.push_back(Submission::new(ingress, command.into()));
     }
@@ -163,7 +164,7 @@ impl<'a> World<'a> {
     /// Processes an event and schedules the reactions.
     pub fn learn(&mut self, now: LogTime, event: &Event) {
         match event {
-            Event::Contact { contact, what } => self.learn_of_contact(now, contact, what),
+            Event::Contact { contact, what } => self.on_contact_event(now, contact, what),
             Event::Agent { agent, what } => match what {
                 AgentEvent::LoggedIn { epoch, .. } => {
                     self.sessions.insert(agent.clone(), *epoch);
@@ -181,7 +182,7 @@ impl<'a> World<'a> {
         }
     }
 
-    fn learn_of_contact(&mut self, now: LogTime, contact: &ContactId, what: &ContactEvent) {
+    fn on_contact_event(&mut self, now: LogTime, contact: &ContactId, what: &ContactEvent) {
         let Some(number) = self.by_contact.get(contact).copied() else {
             return;
         };
@@ -191,13 +192,14 @@ impl<'a> World<'a> {
             }
             ContactEvent::Accepted { token, .. } => {
                 let bridged = ContactCommand::Bridged { contact: contact.clone(), token: *token };
-                self.at_edge(number, bridged);
+                self.submit_as_ingress(number, bridged);
             }
             ContactEvent::Connected { token, .. } => {
                 let call = &self.calls[number];
                 let typical = self.typical_talk.get(&call.queue).copied().unwrap_or_default();
                 let talk = call.handle_time().unwrap_or(typical);
-                self.agenda.push(Reverse((now.plus(talk), Act::Finish(number, *token))));
+                self.agenda
+                    .push(Reverse((now.plus(talk), ScheduledAction::Finish(number, *token))));
                 self.by_contact.remove(contact);
             }
             ContactEvent::Closed(_) => {

@@ -12,7 +12,7 @@ use language::{received, tr};
 use crate::local::LocalError;
 
 /// Returns the failure for an unreachable cluster or a rejected request.
-pub fn no_cluster(error: &ClientError) -> Failure {
+pub fn cluster_failure(error: &ClientError) -> Failure {
     let why = received(&error.to_string()).into_owned();
     let (code, what, remedy) = match error {
         ClientError::NoEndpoint | ClientError::BadEndpoint { .. } => (
@@ -81,7 +81,7 @@ pub fn no_identity(path: &Path, error: &IdentityError) -> Failure {
     )
 }
 
-pub(super) fn other_identity(path: &Path, principal: &PrincipalId) -> Failure {
+pub(super) fn identity_mismatch(path: &Path, principal: &PrincipalId) -> Failure {
     Failure::new(
         ErrorCode::BadIdentity,
         tr!("the identity {path} cannot be used", path = path.display()),
@@ -90,9 +90,9 @@ pub(super) fn other_identity(path: &Path, principal: &PrincipalId) -> Failure {
     )
 }
 
-pub(super) fn no_local_cluster(error: &LocalError) -> Failure {
+pub(super) fn local_cluster_failure(error: &LocalError) -> Failure {
     let remedy = match error {
-        LocalError::Myself(_) => tr!("run it by its full path"),
+        LocalError::CurrentExe(_) => tr!("run it by its full path"),
         LocalError::File { .. } | LocalError::Identity { .. } => {
             tr!(
                 "see that the disk has room and the folder can be written to, or name another with \
@@ -110,7 +110,7 @@ pub(super) fn no_local_cluster(error: &LocalError) -> Failure {
     )
 }
 
-pub(super) fn folder_taken(path: &Path) -> Failure {
+pub(super) fn dir_in_use(path: &Path) -> Failure {
     Failure::new(
         ErrorCode::LocalCluster,
         tr!("no cluster could be started on this machine"),
@@ -119,7 +119,7 @@ pub(super) fn folder_taken(path: &Path) -> Failure {
     )
 }
 
-pub(super) fn folder_unusable(path: &Path, error: &io::Error) -> Failure {
+pub(super) fn dir_unusable(path: &Path, error: &io::Error) -> Failure {
     Failure::new(
         ErrorCode::LocalCluster,
         tr!("no cluster could be started on this machine"),
@@ -128,7 +128,7 @@ pub(super) fn folder_unusable(path: &Path, error: &io::Error) -> Failure {
     )
 }
 
-pub(super) fn not_founded(within: Duration, last: &str) -> Failure {
+pub(super) fn bootstrap_timeout(within: Duration, last: &str) -> Failure {
     Failure::new(
         ErrorCode::NoCluster,
         tr!("the cluster is not ready"),
@@ -137,7 +137,7 @@ pub(super) fn not_founded(within: Duration, last: &str) -> Failure {
     )
 }
 
-pub(super) fn no_runtime(error: &io::Error) -> Failure {
+pub(super) fn runtime_failure(error: &io::Error) -> Failure {
     Failure::new(
         ErrorCode::LocalCluster,
         tr!("the program could not begin its work"),

@@ -43,7 +43,7 @@ impl Folder {
     }
 
     /// Removes everything except the logs from a temporary directory after a failure.
-    pub fn leave_logs(&self) -> io::Result<()> {
+    pub fn keep_only_logs(&self) -> io::Result<()> {
         if self.stays { Ok(()) } else { fs::remove_dir_all(self.path.join("cluster")) }
     }
 }
@@ -59,7 +59,7 @@ mod tests {
         fs::create_dir_all(folder.path().join("cluster/node-1")).expect("a temporary folder");
         fs::write(folder.path().join("node-1.log"), "words").expect("a file");
         assert!(folder.is_taken().expect("readable"));
-        folder.leave_logs().expect("mine");
+        folder.keep_only_logs().expect("mine");
         assert!(folder.path().join("node-1.log").exists());
         assert!(!folder.path().join("cluster").exists());
         folder.remove().expect("mine");
@@ -71,7 +71,7 @@ mod tests {
         let path = Folder::choose("asked", None).path().to_owned();
         fs::create_dir_all(path.join("cluster")).expect("a temporary folder");
         let folder = Folder::choose("asked", Some(&path));
-        folder.leave_logs().expect("mine");
+        folder.keep_only_logs().expect("mine");
         folder.remove().expect("mine");
         assert!(path.join("cluster").exists());
         fs::remove_dir_all(path).expect("mine");

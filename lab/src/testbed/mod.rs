@@ -28,7 +28,7 @@ use proto::grpc::health::v1::health_client::HealthClient;
 use tokio::time::{Instant, sleep, timeout};
 
 pub use args::{TestbedArgs, profile};
-pub use failures::{no_cluster, no_identity};
+pub use failures::{cluster_failure, no_identity};
 pub use progress::Progress;
 
 use crate::local::{LocalCluster, LocalError, LocalPlan};
@@ -40,7 +40,7 @@ use folder::Folder;
 /// Deadline for one call, allowing for a leader change.
 pub const CALL_DEADLINE: Duration = Duration::from_secs(30);
 /// Timeout for bootstrapping a cluster.
-const FOUNDED_WITHIN: Duration = Duration::from_secs(60);
+const BOOTSTRAP_TIMEOUT: Duration = Duration::from_secs(60);
 /// Polling interval.
 const LOOK_EVERY: Duration = Duration::from_millis(50);
 
@@ -54,7 +54,7 @@ pub struct TestbedPlan {
 }
 
 /// A result that can be checked against the cluster's guarantees.
-pub trait Judged {
+pub trait Verifiable {
     /// Describes the violated guarantees, or returns `None` if there are none.
     fn broken_promises(&self) -> Option<String>;
 }
@@ -72,7 +72,7 @@ enum Origin {
     /// A local cluster of child processes.
     Own(LocalCluster),
     /// An existing cluster, whose identities are in this directory.
-    Given(PathBuf),
+    Existing(PathBuf),
 }
 
 impl Testbed {
@@ -83,7 +83,7 @@ impl Testbed {
     /// See [`client`](Self::client).
     pub fn operator(&self) -> Result<Client, Failure> {
         let client = Client::new(&self.operator, &self.endpoints, CALL_DEADLINE);
-        client.map_err(|error| no_cluster(&error))
+        client.map_err(|error| cluster_failure(&error))
     }
 
     pub fn operator_name(&self) -> &PrincipalId {
@@ -103,13 +103,13 @@ impl Testbed {
     pub fn identity(&self, principal: &PrincipalId) -> Result<Identity, Failure> {
         match &self.origin {
             Origin::Own(cluster) => {
-                cluster.identity(principal).map_err(|error| failures::no_local_cluster(&error))
+                cluster.identity(principal).map_err(|error| failures::local_cluster_failure(&error))
             }
-            Origin::Given(folder) => {
+            Origin::Existing(folder) => {
                 let path = folder.join(format!("{principal}.identity"));
                 let identity = Identity::load(&path).map_err(|error| no_identity(&path, &error))?;
                 if identity.principal != *principal || identity.cluster != self.operator.cluster {
-                    return Err(failures::other_identity(&path, principal));
+                    return Err(failures::identity_mismatch(&path, principal));
                 }
                 Ok(identity)
             }
@@ -119,7 +119,7 @@ impl Testbed {
     /// Creates a client with its own connections.
     pub fn connect(&self, identity: &Identity) -> Result<Client, Failure> {
         let client = Client::new(identity, &self.endpoints, CALL_DEADLINE);
-        client.map_err(|error| no_cluster(&error))
+        client.map_err(|error| cluster_failure(&error))
     }
 
     /// Waits until every node is serving.
@@ -135,7 +135,7 @@ impl Testbed {
     pub fn own(&mut self) -> Option<&mut LocalCluster> {
         match &mut self.origin {
             Origin::Own(cluster) => Some(cluster),
-            Origin::Given(_) => None,
+            Origin::Existing(_) => None,
         }
     }
 }
@@ -147,7 +147,7 @@ impl Testbed {
 /// # Errors
 ///
 /// Fails if the cluster cannot be reached or started, on Ctrl-C, or if `work` fails.
-pub fn on_testbed<T: Judged>(
+pub fn run_on_testbed<T: Verifiable>(
     args: &TestbedArgs,
     plan: TestbedPlan,
     err: &mut dyn Write,
@@ -156,12 +156,12 @@ pub fn on_testbed<T: Judged>(
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()
-        .map_err(|error| failures::no_runtime(&error))?;
+        .map_err(|error| failures::runtime_failure(&error))?;
     let mut progress = Progress::new(err);
     let done = runtime.block_on(async {
         match &args.identity {
-            Some(path) => on_given(path, &args.endpoints, &mut progress, work).await,
-            None => on_own(plan, args.folder.as_deref(), &mut progress, work).await,
+            Some(path) => run_on_existing(path, &args.endpoints, &mut progress, work).await,
+            None => run_on_local(plan, args.folder.as_deref(), &mut progress, work).await,
         }
     });
     // Do not wait for blocking tasks that may still be running after Ctrl-C.
@@ -169,7 +169,7 @@ pub fn on_testbed<T: Judged>(
     done
 }
 
-async fn on_given<T: Judged>(
+async fn run_on_existing<T: Verifiable>(
     path: &Path,
     endpoints: &[String],
     progress: &mut Progress<'_>,
@@ -179,7 +179,7 @@ async fn on_given<T: Judged>(
     let beside = path.parent().map_or_else(|| PathBuf::from("."), Path::to_owned);
     let endpoints =
         if endpoints.is_empty() { operator.endpoints.clone() } else { endpoints.to_vec() };
-    let origin = Origin::Given(beside);
+    let origin = Origin::Existing(beside);
     let mut testbed = Testbed { nodes: Vec::new(), operator, endpoints, origin };
     until_interrupted(async {
         testbed.nodes = founded(&testbed.operator()?, None).await?;
@@ -188,12 +188,12 @@ async fn on_given<T: Judged>(
     })
     .await
     .map(|done| {
-        let failure = done.broken_promises().map(Failure::not_as_expected);
+        let failure = done.broken_promises().map(Failure::unexpected_response);
         (done, failure)
     })
 }
 
-async fn on_own<T: Judged>(
+async fn run_on_local<T: Verifiable>(
     plan: TestbedPlan,
     asked: Option<&Path>,
     progress: &mut Progress<'_>,
@@ -202,8 +202,8 @@ async fn on_own<T: Judged>(
     let folder = Folder::choose(plan.purpose, asked);
     match folder.is_taken() {
         Ok(false) => {}
-        Ok(true) => return Err(failures::folder_taken(folder.path())),
-        Err(error) => return Err(failures::folder_unusable(folder.path(), &error)),
+        Ok(true) => return Err(failures::dir_in_use(folder.path())),
+        Err(error) => return Err(failures::dir_unusable(folder.path(), &error)),
     }
     let worked = until_interrupted(async {
         let mut testbed = start(&folder, plan, progress).await?;
@@ -222,7 +222,7 @@ async fn on_own<T: Judged>(
 }
 
 /// Cleans up the directory according to the result, keeping nothing, the logs or everything.
-fn settle<T: Judged>(
+fn settle<T: Verifiable>(
     worked: Result<T, Failure>,
     folder: &Folder,
     progress: &mut Progress<'_>,
@@ -231,7 +231,7 @@ fn settle<T: Judged>(
         Ok(done) => {
             if let Some(why) = done.broken_promises() {
                 // Keep all files as evidence.
-                let failure = failures::with_logs(Failure::not_as_expected(why), folder.path());
+                let failure = failures::with_logs(Failure::unexpected_response(why), folder.path());
                 return Ok((done, Some(failure)));
             }
             if let Err(error) = folder.remove() {
@@ -243,7 +243,7 @@ fn settle<T: Judged>(
         Err(failure) => {
             // The nodes were stopped when their owner was dropped. If there is nothing to remove,
             // the cluster was never bootstrapped.
-            let _ = folder.leave_logs();
+            let _ = folder.keep_only_logs();
             Err(failures::with_logs(failure, folder.path()))
         }
     }
@@ -257,8 +257,8 @@ async fn start(
     let TestbedPlan { program, local, .. } = plan;
     let daemon = match program {
         Some(program) => Daemon::at(program),
-        None => Daemon::this_program()
-            .map_err(|error| failures::no_local_cluster(&LocalError::Myself(error)))?,
+        None => Daemon::for_current_exe()
+            .map_err(|error| failures::local_cluster_failure(&LocalError::CurrentExe(error)))?,
     };
     let path = folder.path().to_owned();
     let sites = local.nodes.iter().map(SiteId::as_str).collect::<Vec<_>>().join(", ");
@@ -269,8 +269,8 @@ async fn start(
         Ok(cluster)
     })
     .await?;
-    let cluster = cluster.map_err(|error| failures::no_local_cluster(&error))?;
-    let operator = cluster.operator().map_err(|error| failures::no_local_cluster(&error))?;
+    let cluster = cluster.map_err(|error| failures::local_cluster_failure(&error))?;
+    let operator = cluster.operator().map_err(|error| failures::local_cluster_failure(&error))?;
     let endpoints = cluster.nodes().filter_map(|node| Some(cluster.endpoint(node)?.to_owned()));
     let (endpoints, nodes) = (endpoints.collect(), cluster.nodes().count());
     let origin = Origin::Own(cluster);
@@ -289,7 +289,7 @@ async fn start(
 ///
 /// Fails if a node is not serving within a minute.
 pub async fn serving(operator: &Client, all: bool) -> Result<(), Failure> {
-    let until = Instant::now() + FOUNDED_WITHIN;
+    let until = Instant::now() + BOOTSTRAP_TIMEOUT;
     for at in 0..operator.nodes().count() {
         let Some(channel) = operator.node(at) else { continue };
         let mut health = HealthClient::new(channel);
@@ -303,7 +303,7 @@ pub async fn serving(operator: &Client, all: bool) -> Result<(), Failure> {
                 Err(_) => tr!("a node does not say whether it serves").to_owned(),
             };
             if Instant::now() >= until {
-                return Err(failures::not_founded(FOUNDED_WITHIN, &last));
+                return Err(failures::bootstrap_timeout(BOOTSTRAP_TIMEOUT, &last));
             }
             sleep(LOOK_EVERY).await;
         }
@@ -317,7 +317,7 @@ async fn founded(
     operator: &Client,
     started: Option<usize>,
 ) -> Result<Vec<(SiteId, NodeId)>, Failure> {
-    let until = Instant::now() + FOUNDED_WITHIN;
+    let until = Instant::now() + BOOTSTRAP_TIMEOUT;
     loop {
         let last = match operator.ask(GetClusterRequest { linearizable: false }).await {
             Ok(answer) => {
@@ -340,10 +340,10 @@ async fn founded(
             Err(error @ ClientError::Unavailable { .. }) => {
                 received(&error.to_string()).into_owned()
             }
-            Err(error) => return Err(no_cluster(&error)),
+            Err(error) => return Err(cluster_failure(&error)),
         };
         if Instant::now() >= until {
-            return Err(failures::not_founded(FOUNDED_WITHIN, &last));
+            return Err(failures::bootstrap_timeout(BOOTSTRAP_TIMEOUT, &last));
         }
         sleep(LOOK_EVERY).await;
     }
@@ -353,14 +353,16 @@ async fn founded(
 async fn blocking<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T, Failure> {
-    tokio::task::spawn_blocking(work).await.map_err(|error| failures::no_runtime(&error.into()))
+    tokio::task::spawn_blocking(work)
+        .await
+        .map_err(|error| failures::runtime_failure(&error.into()))
 }
 
 /// Runs `work` until interrupted. Dropping it stops everything it started.
 async fn until_interrupted<T>(
     work: impl Future<Output = Result<T, Failure>>,
 ) -> Result<T, Failure> {
-    let stop = Stop::listen().map_err(|error| failures::no_runtime(&error))?;
+    let stop = Stop::listen().map_err(|error| failures::runtime_failure(&error))?;
     tokio::select! {
         biased;
         () = stop.asked() => Err(Failure::new(
@@ -381,7 +383,7 @@ mod tests {
 
     struct Work(Option<&'static str>);
 
-    impl Judged for Work {
+    impl Verifiable for Work {
         fn broken_promises(&self) -> Option<String> {
             self.0.map(str::to_owned)
         }
@@ -407,7 +409,7 @@ mod tests {
         assert!(failure.remedy.contains(&folder.path().display().to_string()), "{failure}");
         assert!(folder.path().join("cluster/node-1").exists());
         // Failed work keeps only the logs.
-        let stopped = Err::<Work, _>(failures::not_founded(FOUNDED_WITHIN, "silence"));
+        let stopped = Err::<Work, _>(failures::bootstrap_timeout(BOOTSTRAP_TIMEOUT, "silence"));
         assert!(settle(stopped, &folder, &mut progress).is_err());
         assert!(!folder.path().join("cluster").exists());
         assert!(folder.path().join("node-1.log").exists());

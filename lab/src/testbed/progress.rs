@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use admin_tui::is_dumb;
 
 /// Update interval on a terminal. Other outputs receive only milestones.
-const TELL_EVERY: Duration = Duration::from_millis(500);
+const UPDATE_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Writes progress to standard error.
 pub struct Progress<'a> {
@@ -36,7 +36,7 @@ impl<'a> Progress<'a> {
     /// Writes a transient line that the next one replaces. Does nothing if lines cannot be
     /// overwritten.
     pub fn show(&mut self, words: impl FnOnce() -> String) {
-        if !self.in_place || self.told.is_some_and(|told| told.elapsed() < TELL_EVERY) {
+        if !self.in_place || self.told.is_some_and(|told| told.elapsed() < UPDATE_INTERVAL) {
             return;
         }
         self.told = Some(Instant::now());

@@ -3,10 +3,18 @@
 
 /// All templates except those of rejections and alarms, which are in `acd`. The first match wins,
 /// so a longer template must precede any template that would capture part of it as a value.
-pub(super) const ALL: [&[&str]; 7] = [EARLIER, REFUSED, DRILLS, NODES, CLIENT, SYSTEM, DISKS];
+pub(super) const ALL: [&[&str]; 7] = [
+    LEGACY_TEMPLATES,
+    REJECTION_PHRASES,
+    DRILL_TEMPLATES,
+    NODE_TEMPLATES,
+    CLIENT_TEMPLATES,
+    SYSTEM_TEMPLATES,
+    STORAGE_TEMPLATES,
+];
 
 /// Phrases that occur as values of rejections, such as `queue billing`.
-const REFUSED: &[&str] = &[
+const REJECTION_PHRASES: &[&str] = &[
     "there is no {file}: the folder is empty, wiped, or not mounted",
     "there is no entry {expected}; the next one is {found}",
     "there is no {path} here",
@@ -29,7 +37,7 @@ const REFUSED: &[&str] = &[
 ];
 
 /// Drill results, as stored in their records, and descriptions of a cluster's fault tolerance.
-const DRILLS: &[&str] = &[
+const DRILL_TEMPLATES: &[&str] = &[
     // Why a drill did not go as expected.
     "aborted by {by}: {why}",
     "nobody noticed that {site} was cut off",
@@ -63,7 +71,7 @@ const DRILLS: &[&str] = &[
 ];
 
 /// Responses from nodes.
-const NODES: &[&str] = &[
+const NODE_TEMPLATES: &[&str] = &[
     // Why a node cannot become leader.
     "node {node} has no vote",
     "node {node} does not answer",
@@ -152,7 +160,7 @@ const NODES: &[&str] = &[
 ];
 
 /// Client errors about nodes and local files.
-const CLIENT: &[&str] = &[
+const CLIENT_TEMPLATES: &[&str] = &[
     // Calls to a cluster.
     "{text} is no HOST:PORT",
     "the identity cannot be used: {why}",
@@ -175,7 +183,7 @@ const CLIENT: &[&str] = &[
 ];
 
 /// A node's storage errors, which appear in responses, logs and the output of `node check`.
-const DISKS: &[&str] = &[
+const STORAGE_TEMPLATES: &[&str] = &[
     // The data directory.
     "cannot {kind} {file}: {error}",
     "versions {first} to {last}",
@@ -222,7 +230,7 @@ const DISKS: &[&str] = &[
 
 /// Messages from libraries and the OS. These are not in our sources, so those without values are
 /// listed too.
-const SYSTEM: &[&str] = &[
+const SYSTEM_TEMPLATES: &[&str] = &[
     "transport error",
     "tcp connect error",
     "dns error",
@@ -257,7 +265,7 @@ const SYSTEM: &[&str] = &[
 ];
 
 /// Alarm texts in the events and states of earlier releases.
-const EARLIER: &[&str] = &[
+const LEGACY_TEMPLATES: &[&str] = &[
     "{site} is lost: no offers there, its agents are unreachable",
     "no node of {site} answers: its agents get no new offers",
 ];

@@ -22,8 +22,8 @@ use acd::time::LogTime;
 pub use huge_pages::without_huge_pages;
 pub use node::TokioRuntime as Tokio;
 use node::config::Profile;
-use node::daemon::{FolderKeeper, Islands};
-use node::founding::{Founded, Plan, PlannedNode};
+use node::daemon::{FileSecretStore, Islands};
+use node::founding::{NewCluster, Plan, PlannedNode};
 use node::identity::{Credentials, Identity, Validity};
 use node::raft::Payload;
 use node::replica::Observer;
@@ -47,7 +47,7 @@ const DAY_MS: u64 = 86_400_000;
 /// A bootstrapped cluster and its directories, which are deleted on drop.
 pub struct Bed {
     folder: tempfile::TempDir,
-    pub founded: Founded,
+    pub founded: NewCluster,
 }
 
 /// A running node.
@@ -109,7 +109,7 @@ impl Bed {
             replay: false,
             nodes: SITES[..nodes].iter().map(planned).collect(),
         };
-        let mut founded = Founded::from_plan(&plan, validity(), &mut rand::rng())
+        let mut founded = NewCluster::from_plan(&plan, validity(), &mut rand::rng())
             .expect("a cluster can be founded");
         for (config, _) in &mut founded.nodes {
             config.data = folder.path().join(config.node.0.to_string());
@@ -186,7 +186,7 @@ impl Bed {
             members: self.founded.founding.raft_members(),
             founding: Some(self.founded.founding.clone()),
             credentials: Credentials::new(identity.clone(), clock.clone()).expect("an identity"),
-            keeper: Arc::new(FolderKeeper::new(disk.root())),
+            keeper: Arc::new(FileSecretStore::new(disk.root())),
             log: log.clone(),
             last_stamp,
             disk: Arc::new(disk),

@@ -18,20 +18,22 @@ use openraft_rt::AsyncRuntime;
 use tonic::Status;
 use tonic::metadata::MetadataValue;
 
-use super::permissions::{Rule, is_administration, may, only_reads, passes_a_fence, rule};
-use super::program_keys::{ProgramKeys, takes_secret};
+use super::permissions::{Rule, is_administration, is_fence_exempt, may, only_reads, rule};
+use super::program_keys::{ApiKeys, accepts_secret};
 use crate::drill::Fence;
-use crate::identity::{KeyKept, Signed, node_of, utc_date};
-use crate::peers::{AUTHORITY_KEPT, DISMISSED};
+use crate::identity::{CaKeyPresence, Signed, node_of, utc_date};
+use crate::peers::{CA_KEY_HELD_HEADER, REMOVED_HEADER};
 use crate::replica::State;
 use crate::rpc::{Caller, Gate, Proof, not_done};
-use crate::sessions::{Sessions, is_secret, is_visit_secret, key_of, unconfirmed};
+use crate::sessions::{
+    Sessions, is_secret, is_ssh_login_secret, key_of, unconfirmed_session_status,
+};
 
 pub struct Access<RT: AsyncRuntime> {
     /// The replicated state, for roles and membership.
     pub state: State,
     /// Whether this node holds the CA key.
-    pub key_kept: KeyKept,
+    pub key_kept: CaKeyPresence,
     /// The incarnation of this node's disk, which is included in dismissals.
     pub incarnation: u128,
     /// The site of this node.
@@ -39,7 +41,7 @@ pub struct Access<RT: AsyncRuntime> {
     /// Whether a drill has isolated this node.
     pub fence: Fence,
     /// Resolves API keys to their owners.
-    pub programs: Arc<ProgramKeys<RT>>,
+    pub programs: Arc<ApiKeys<RT>>,
     /// Sessions of users who signed in without a certificate.
     pub sessions: Arc<Sessions<RT>>,
 }
@@ -47,7 +49,7 @@ pub struct Access<RT: AsyncRuntime> {
 impl<RT: AsyncRuntime> Access<RT> {
     /// Returns the rejection reason if `who` is a gateway of another site that an island drill has
     /// isolated, so that the site serves its own callers.
-    fn cuts_off(&self, centre: &Centre, who: &PrincipalId) -> Option<String> {
+    fn drill_isolation_reason(&self, centre: &Centre, who: &PrincipalId) -> Option<String> {
         let drill = centre.failing_drill().filter(|drill| drill.island)?;
         let gateway = centre.principal(who).filter(|known| known.roles.contains(Role::Gateway))?;
         let city = gateway.site.as_ref()?;
@@ -60,7 +62,7 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
     fn admits(&self, caller: &Caller) -> Result<Option<Duration>, String> {
         let view = self.state.view();
         let centre = view.centre();
-        if let Some(why) = self.cuts_off(centre, &caller.principal) {
+        if let Some(why) = self.drill_isolation_reason(centre, &caller.principal) {
             return Err(why);
         }
         let Some(acd::ids::NodeId(node)) = node_of(&caller.principal) else {
@@ -83,22 +85,23 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
     fn allows(&self, caller: Option<&Caller>, path: &str) -> Result<(), Status> {
         let rule = rule(path);
         let rule = rule.ok_or_else(|| Status::unimplemented(format!("there is no {path} here")))?;
-        if let Some(up) = self.fence.standing().filter(|_| !passes_a_fence(path)) {
+        if let Some(up) = self.fence.standing().filter(|_| !is_fence_exempt(path)) {
             return Err(Status::unavailable(up.to_string()));
         }
         let refused = |why| Status::permission_denied(format!("{path} {why}"));
         if let Some((caller, Err(why))) = caller.map(|caller| (caller, self.admits(caller))) {
-            if self.cuts_off(self.state.view().centre(), &caller.principal).is_some() {
+            if self.drill_isolation_reason(self.state.view().centre(), &caller.principal).is_some()
+            {
                 return Err(not_done(&why));
             }
             let mut status = Status::permission_denied(why);
             let whose = format!("{:032x}", self.incarnation);
             // Hexadecimal digits are valid metadata.
             if let Ok(whose) = MetadataValue::try_from(whose) {
-                status.metadata_mut().insert(DISMISSED, whose);
+                status.metadata_mut().insert(REMOVED_HEADER, whose);
             }
             if self.key_kept.is_so() {
-                status.metadata_mut().insert(AUTHORITY_KEPT, MetadataValue::from_static("1"));
+                status.metadata_mut().insert(CA_KEY_HELD_HEADER, MetadataValue::from_static("1"));
             }
             return Err(status);
         }
@@ -108,8 +111,10 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
             (_, Some(caller)) => {
                 let (view, principal) = (self.state.view(), &caller.principal);
                 let centre = view.centre();
-                if !is_recorded(centre, caller, || self.sessions.now(centre)) && !only_reads(path) {
-                    return Err(unconfirmed());
+                if !is_login_recorded(centre, caller, || self.sessions.now(centre))
+                    && !only_reads(path)
+                {
+                    return Err(unconfirmed_session_status());
                 }
                 may(centre, principal, path).map_err(|why| {
                     match centre.version() {
@@ -138,7 +143,7 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
     ) -> BoxFuture<'static, Result<Caller, Status>> {
         let may_carry = match carrier {
             None => Err(Status::unauthenticated("whoever carries a key needs a certificate")),
-            Some(_) if !takes_secret(secret, path) => {
+            Some(_) if !accepts_secret(secret, path) => {
                 Err(Status::permission_denied(format!("{path} does not take keys of programs")))
             }
             Some(carrier) => self.admits(carrier).map(drop).map_err(Status::permission_denied),
@@ -155,7 +160,7 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
     }
 
     fn visitor(&self, secret: &str) -> BoxFuture<'static, Result<Caller, Status>> {
-        let key = is_visit_secret(secret).then(|| key_of(secret.as_bytes()));
+        let key = is_ssh_login_secret(secret).then(|| key_of(secret.as_bytes()));
         let sessions = self.sessions.clone();
         Box::pin(async move {
             let key = key.ok_or_else(|| Status::permission_denied("this is no log-in by SSH"))?;
@@ -206,7 +211,7 @@ pub(crate) fn is_admitted(
         Proof::Key(key) => match centre.owner_of(key, now) {
             Some((owner, until)) if owner == principal => Ok(until),
             _ => {
-                if let Some(why) = expired_key(centre, key, now) {
+                if let Some(why) = expired_key_message(centre, key, now) {
                     return Err(why);
                 }
                 let kind = match (key.is_program(), key.is_session()) {
@@ -232,7 +237,11 @@ pub(crate) fn is_admitted(
 }
 
 /// Returns the rejection message for an API key or SSH key that has expired.
-pub(super) fn expired_key(centre: &Centre, key: &PublicKey, now: LogTime) -> Option<String> {
+pub(super) fn expired_key_message(
+    centre: &Centre,
+    key: &PublicKey,
+    now: LogTime,
+) -> Option<String> {
     let listed = centre.ssh_keys().find(key).filter(|listed| !listed.is_good(now))?;
     let date = utc_date(listed.expires?);
     Some(match key.is_program() {
@@ -243,7 +252,7 @@ pub(super) fn expired_key(centre: &Centre, key: &PublicKey, now: LogTime) -> Opt
 
 /// Returns whether the caller's login is in the log, so that the audit log can show who made a
 /// change and from where.
-fn is_recorded(centre: &Centre, caller: &Caller, now: impl FnOnce() -> LogTime) -> bool {
+fn is_login_recorded(centre: &Centre, caller: &Caller, now: impl FnOnce() -> LogTime) -> bool {
     match &caller.proof {
         Proof::Unrecorded { session, .. } => centre.owner_of(session, now()).is_some(),
         Proof::Certificate(_) | Proof::Key(_) | Proof::SshCertificate(_) => true,
@@ -329,7 +338,7 @@ mod tests {
         let stands = || {
             let view = state.view();
             let is_in = is_admitted(view.centre(), &caller, now).is_ok();
-            (is_in, is_recorded(view.centre(), &caller, || now))
+            (is_in, is_login_recorded(view.centre(), &caller, || now))
         };
         assert_eq!(stands(), (true, false));
         let expires = now.plus(Millis::hours(1));

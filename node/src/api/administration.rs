@@ -20,13 +20,13 @@ use proto::stored::v1::{cluster_command, contact_command, drill_command};
 use tonic::{Request, Response, Status};
 
 use super::access::is_admitted;
-use super::intake::{Intake, asked_by, caller, refused, refused_for, who};
-use super::lacking::{ASK_ANOTHER, found_nowhere, not_begun, not_yet};
-use super::listening::Listening;
+use super::intake::{Intake, asked_by, caller, refused, rejection_response, who};
+use super::lacking::{TRY_ANOTHER_NODE, not_begun, not_found_message, not_yet};
+use super::listening::PendingMonitorRequest;
 use super::program_keys::is_for_programs;
 use super::reads::contacts::latest_records;
-use super::reads::quorum_left;
-use super::sight::Sight;
+use super::reads::remaining_quorum;
+use super::sight::VisibleScope;
 use crate::leader::Leadership;
 use crate::node::Node;
 use crate::replica::State;
@@ -38,7 +38,7 @@ use crate::submit::{Answer as SubmitAnswer, answer_to_wire};
 /// Message prefix for a call that this node did not start to execute.
 pub(super) const NOTHING_DONE: &str = "nothing was done: ";
 /// Maximum time that a drain waits for leadership to leave the site.
-const LEAD_LEAVES_WITHIN: Duration = Duration::from_secs(5);
+const LEADER_TRANSFER_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Applies administrative changes to the contact centre and the cluster.
 pub(super) struct AdministrationService<RT: AsyncRuntime> {
@@ -50,7 +50,7 @@ pub(super) struct AdministrationService<RT: AsyncRuntime> {
 }
 
 impl<RT: AsyncRuntime> AdministrationService<RT> {
-    fn asked(
+    fn build_submission(
         &self,
         caller: &Caller,
         request: Option<stored::Request>,
@@ -69,20 +69,20 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         command: Option<Group>,
     ) -> Result<Response<Answer>, Status> {
         if request.is_none() {
-            return Ok(refused_for(&NO_REQUEST));
+            return Ok(rejection_response(&NO_REQUEST));
         }
-        if let Some(answer) = self.turns_away(&caller).await? {
+        if let Some(answer) = self.check_still_admitted(&caller).await? {
             return Ok(Response::new(answer_to_wire(answer)));
         }
-        match self.asked(&caller, request, reason, command) {
+        match self.build_submission(&caller, request, reason, command) {
             Ok(submission) => {
                 if let Some(refusal) = self.is_dropped(&submission) {
                     return Ok(refusal);
                 }
-                self.lead_leaves(&submission).await;
+                self.transfer_leader_before_drain(&submission).await;
                 Ok(self.intake.call(&submission).await)
             }
-            Err(refusal) => Ok(refused_for(&refusal)),
+            Err(refusal) => Ok(rejection_response(&refusal)),
         }
     }
 
@@ -90,7 +90,7 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
     ///
     /// `takes` replaces the rejection message with the commands that the method accepts, for
     /// command groups that clients also send through other methods.
-    async fn steer(
+    async fn administer_checked(
         &self,
         caller: Caller,
         request: Option<stored::Request>,
@@ -98,19 +98,19 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         command: Option<Group>,
         takes: Option<&'static str>,
     ) -> Result<Response<Answer>, Status> {
-        match misplaced(&caller.principal, &command) {
+        match wrong_method_reason(&caller.principal, &command) {
             Some(why) => {
                 let why = takes.unwrap_or(why);
-                Ok(refused_for(&Rejection::WrongMethod { why }))
+                Ok(rejection_response(&Rejection::WrongMethod { why }))
             }
             None => self.administer(caller, request, reason, command).await,
         }
     }
 
     /// Like `administer`, but waits for the outcome of a request to listen by phone.
-    async fn have_listen(
+    async fn administer_monitoring(
         &self,
-        listening: Option<Listening>,
+        listening: Option<PendingMonitorRequest>,
         caller: Caller,
         request: Option<stored::Request>,
         reason: Option<String>,
@@ -128,7 +128,10 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
     ///
     /// Returns `None` if the caller may proceed, or an "unavailable" answer if the node cannot
     /// catch up.
-    pub(super) async fn turns_away(&self, caller: &Caller) -> Result<Option<SubmitAnswer>, Status> {
+    pub(super) async fn check_still_admitted(
+        &self,
+        caller: &Caller,
+    ) -> Result<Option<SubmitAnswer>, Status> {
         match self.node.catch_up().await {
             Ok(view) => match is_admitted(view.centre(), caller, view.centre().now()) {
                 Ok(_) => Ok(None),
@@ -150,19 +153,19 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         let Command::Site(SiteCommand::KeepNode { node, .. }) = &keep.command else { return None };
         let is_known = self.state.view().centre().node(*node).is_some();
         let is_dropped = is_known && self.lead.directory.get(node.0).is_none();
-        is_dropped.then(|| refused_for(&Rejection::NodeDropped { node: *node }))
+        is_dropped.then(|| rejection_response(&Rejection::NodeDropped { node: *node }))
     }
 
     /// Transfers leadership away from a site that is about to be drained, if another site can lead.
     ///
     /// The drain proceeds even if the transfer fails. In that case the audit log records why, and
     /// leadership moves once another node can take it.
-    async fn lead_leaves(&self, drain: &Submission) {
-        let Some(to) = self.must_leave(drain) else { return };
+    async fn transfer_leader_before_drain(&self, drain: &Submission) {
+        let Some(to) = self.required_leader_transfer(drain) else { return };
         let command = ClusterCommand::TransferLeader { to, stays: None }.into();
         // The transfer is a separate action from the drain and is safe to repeat.
         let wish = Submission { request: None, command, ..drain.clone() };
-        match RT::timeout(LEAD_LEAVES_WITHIN, self.lead.transfer(wish)).await {
+        match RT::timeout(LEADER_TRANSFER_TIMEOUT, self.lead.transfer(wish)).await {
             Ok(transferred) => {
                 tracing::info!(?transferred, "the lead leaves before a site is drained")
             }
@@ -188,11 +191,11 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         };
         let (records, state) = (self.records.clone(), self.state.clone());
         let live = state.view().centre().contact(&id).and_then(of_live);
-        let sight = Sight::of(caller, &[Role::Listener], &state);
+        let sight = VisibleScope::of(caller, &[Role::Listener], &state);
         let sight = sight.map_err(|why| Status::permission_denied(format!("listening {why}")))?;
         let is_live = match (live, sight.has_live(&id)) {
             // Respond exactly as for an unknown contact.
-            (_, Some(false)) => return Ok(Ok((None, self.records.is_index_lacking()))),
+            (_, Some(false)) => return Ok(Ok((None, self.records.is_index_incomplete()))),
             (Some(found), Some(true)) => return Ok(Ok((Some(found), false))),
             (None, Some(true)) => true,
             // The contact is closed, possibly only just.
@@ -201,8 +204,10 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         let forgotten = Forgotten::by(state.view().centre());
         let find = move || {
             let recent = state.recent_of_contact(&id);
-            latest_records(&records, &recent, &id, &forgotten, |record| sight.has_record(record))
-                .map(|found| found.within(sight.scope()).recording())
+            latest_records(&records, &recent, &id, &forgotten, |record| {
+                sight.is_record_visible(record)
+            })
+            .map(|found| found.within(sight.scope()).recording())
         };
         let found = RT::spawn_blocking(find).await;
         let found = found.map_err(|error| Status::internal(error.to_string()))?;
@@ -218,9 +223,9 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         if !incomplete {
             return refused(why.code(), nothing);
         }
-        match found_nowhere(&self.node, &nothing) {
+        match not_found_message(&self.node, &nothing) {
             Some(words) => refused(why.code(), words),
-            None => not_yet(ASK_ANOTHER),
+            None => not_yet(TRY_ANOTHER_NODE),
         }
     }
 
@@ -228,7 +233,7 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
     ///
     /// Returns `None` if the command is not such a drain, or if this node can tell that it will be
     /// rejected.
-    fn must_leave(&self, drain: &Submission) -> Option<LeaderChoice> {
+    fn required_leader_transfer(&self, drain: &Submission) -> Option<LeaderChoice> {
         let Command::Site(SiteCommand::Drain { site: id, expected, .. }) = &drain.command else {
             return None;
         };
@@ -261,7 +266,7 @@ pub(super) const NO_REQUEST: Rejection = Rejection::RequestMissing {
 ///
 /// Returns `None` if the command is acceptable or cannot be decoded; decoding errors are reported
 /// later.
-fn misplaced(principal: &PrincipalId, command: &Option<Group>) -> Option<&'static str> {
+fn wrong_method_reason(principal: &PrincipalId, command: &Option<Group>) -> Option<&'static str> {
     let (principal, command) = (principal.as_str().to_owned(), command.clone());
     let submission = stored::Submission { principal, command, ..Default::default() };
     let command = submission_from_stored(submission).ok()?.command;
@@ -294,7 +299,7 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
     ) -> Result<Response<Answer>, Status> {
         let caller = who(&message)?;
         let api::SteerSiteRequest { request, reason, command } = message.into_inner();
-        self.steer(caller, request, reason, command.map(Group::Site), None).await
+        self.administer_checked(caller, request, reason, command.map(Group::Site), None).await
     }
 
     async fn steer_drill(
@@ -312,15 +317,15 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
         };
         if let Some(SiteLoss(loss)) = plan.and_then(|plan| plan.scenario.as_ref()) {
             // The replicated state does not know which nodes are currently reachable voters.
-            if !quorum_left(&self.node, self.lead.leader(), &loss.site).kept {
+            if !remaining_quorum(&self.node, self.lead.leader(), &loss.site).kept {
                 let site = loss.site.clone();
                 let why = Rejection::DrillUnsafe { site, why: "too few voters answer elsewhere" };
                 let path = "/quorumcall.api.v1.Administration/SteerDrill";
                 tracing::warn!(caller = %caller.principal, path, %why, "administration refused");
-                return Ok(refused_for(&why));
+                return Ok(rejection_response(&why));
             }
         }
-        self.steer(caller, request, reason, command.map(Group::Drill), None).await
+        self.administer_checked(caller, request, reason, command.map(Group::Drill), None).await
     }
 
     async fn steer_duty(
@@ -329,7 +334,7 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
     ) -> Result<Response<Answer>, Status> {
         let caller = who(&message)?;
         let api::SteerDutyRequest { request, reason, command } = message.into_inner();
-        self.steer(caller, request, reason, command.map(Group::Duty), None).await
+        self.administer_checked(caller, request, reason, command.map(Group::Duty), None).await
     }
 
     async fn steer_agent(
@@ -339,7 +344,7 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
         let caller = who(&message)?;
         let api::SteerAgentRequest { request, reason, command } = message.into_inner();
         let takes = Some("SteerAgent takes set_ready, set_not_ready and force_log_out");
-        self.steer(caller, request, reason, command.map(Group::Agent), takes).await
+        self.administer_checked(caller, request, reason, command.map(Group::Agent), takes).await
     }
 
     async fn steer_contact(
@@ -351,13 +356,14 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
         match command.as_ref().and_then(|command| command.command.as_ref()) {
             Some(contact_command::Command::Overhear(overhear)) => {
                 let phone = overhear.phone.as_ref();
-                let listening = Listening::new(&self.state, &overhear.contact, phone);
+                let listening = PendingMonitorRequest::new(&self.state, &overhear.contact, phone);
                 let command = command.map(Group::Contact);
-                self.have_listen(listening, caller, request, reason, command).await
+                self.administer_monitoring(listening, caller, request, reason, command).await
             }
             _ => {
                 let takes = Some("SteerContact takes move, remove and overhear");
-                self.steer(caller, request, reason, command.map(Group::Contact), takes).await
+                self.administer_checked(caller, request, reason, command.map(Group::Contact), takes)
+                    .await
             }
         }
     }
@@ -371,10 +377,10 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
             message.into_inner();
         let id = match ContactId::new(&contact) {
             Ok(id) => id,
-            Err(why) => return Ok(refused_for(&why)),
+            Err(why) => return Ok(rejection_response(&why)),
         };
         // Catch up first, because the contact may have just closed.
-        if let Some(answer) = self.turns_away(&caller).await? {
+        if let Some(answer) = self.check_still_admitted(&caller).await? {
             return Ok(Response::new(answer_to_wire(answer)));
         }
         let recording = match self.recording_of(&caller.principal, id).await? {
@@ -384,11 +390,11 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
         };
         let at_recording = || recording.split(':').next().unwrap_or_default().to_owned();
         let phone = stored::Phone { name: phone, site: site.unwrap_or_else(at_recording) };
-        let listening = Listening::new(&self.state, &contact, Some(&phone));
+        let listening = PendingMonitorRequest::new(&self.state, &contact, Some(&phone));
         let play = contact_command::PlayRecording { contact, recording, phone: Some(phone) };
         let command = Some(contact_command::Command::PlayRecording(play));
         let command = Some(Group::Contact(stored::ContactCommand { command }));
-        self.have_listen(listening, caller, request, reason, command).await
+        self.administer_monitoring(listening, caller, request, reason, command).await
     }
 
     async fn erase_customer(
@@ -404,7 +410,7 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
     ) -> Result<Response<Answer>, Status> {
         let caller = who(&message)?;
         let api::SteerIdentityRequest { request, reason, command } = message.into_inner();
-        self.steer(caller, request, reason, command.map(Group::Identity), None).await
+        self.administer_checked(caller, request, reason, command.map(Group::Identity), None).await
     }
 
     async fn transfer_leader(
@@ -418,17 +424,17 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
             Ok(Response::new(api::TransferLeaderResponse { answer, leader: None }))
         };
         if request.is_none() {
-            return refused(refused_for(&NO_REQUEST));
+            return refused(rejection_response(&NO_REQUEST));
         }
-        if let Some(answer) = self.turns_away(&caller).await? {
+        if let Some(answer) = self.check_still_admitted(&caller).await? {
             return refused(Response::new(answer_to_wire(answer)));
         }
         let wish = cluster_command::TransferLeader { to, stays: None };
         let command = Some(cluster_command::Command::TransferLeader(wish));
         let command = Some(Group::Cluster(stored::ClusterCommand { command }));
-        match self.asked(&caller, request, reason, command) {
+        match self.build_submission(&caller, request, reason, command) {
             Ok(wish) => Ok(Response::new(self.lead.transfer(wish).await.to_wire())),
-            Err(why) => refused(refused_for(&why)),
+            Err(why) => refused(rejection_response(&why)),
         }
     }
 
@@ -439,16 +445,16 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
         let caller = who(&message)?;
         let api::FinalizeUpgradeRequest { request, reason, to } = message.into_inner();
         if request.is_none() {
-            return Ok(refused_for(&NO_REQUEST));
+            return Ok(rejection_response(&NO_REQUEST));
         }
-        if let Some(answer) = self.turns_away(&caller).await? {
+        if let Some(answer) = self.check_still_admitted(&caller).await? {
             return Ok(Response::new(answer_to_wire(answer)));
         }
         let raise = cluster_command::Command::RaiseVersion(cluster_command::RaiseVersion { to });
         let command = Some(Group::Cluster(stored::ClusterCommand { command: Some(raise) }));
-        Ok(match self.asked(&caller, request, reason, command) {
+        Ok(match self.build_submission(&caller, request, reason, command) {
             Ok(wish) => Response::new(answer_to_wire(self.lead.raise_version(wish).await)),
-            Err(why) => refused_for(&why),
+            Err(why) => rejection_response(&why),
         })
     }
 

@@ -18,12 +18,12 @@ use tonic::{Request, Response, Status};
 
 use super::administration::NO_REQUEST;
 use super::intake::{asked_by, who};
-use super::lacking::{ASK_ANOTHER, too_early};
-use super::permissions::may_go_on;
+use super::lacking::{TRY_ANOTHER_NODE, too_early};
+use super::permissions::check_stream_access;
 use crate::backup::{Parts, Passphrase, Pieces, record_backup, seal};
-use crate::identity::{ClusterId, Keeper};
+use crate::identity::{ClusterId, SecretStore};
 use crate::node::Node;
-use crate::replica::{State, loses_events};
+use crate::replica::{State, would_lose_events};
 use crate::rpc::Caller;
 use crate::seams::Disk;
 use crate::storage::records::RecordStore;
@@ -33,19 +33,19 @@ use crate::submit::Answer;
 /// Maximum number of concurrent backups.
 const AT_A_TIME: usize = 2;
 /// Timeout for building a snapshot. A snapshot of 200,000 contacts takes seconds.
-const SNAPSHOT_WITHIN: Duration = Duration::from_secs(120);
-const LOOK_EVERY: Duration = Duration::from_millis(50);
+const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(120);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// Timeout for a whole backup.
-const SEND_WITHIN: Duration = Duration::from_secs(3_600);
+const BACKUP_TIMEOUT: Duration = Duration::from_secs(3_600);
 
 /// Timeout for the client to read one chunk of about 1 MiB.
-const TAKE_WITHIN: Duration = Duration::from_secs(60);
+const CHUNK_READ_TIMEOUT: Duration = Duration::from_secs(60);
 /// Rejection code for a caller that no longer has the required role.
 const NOT_PERMITTED: &str = "not-permitted";
 const SAVE: &str = "/quorumcall.api.v1.Backups/Save";
 /// Error message for a node whose events exist only in its log, which the backup's snapshot would
 /// truncate.
-const LOSES_EVENTS: &str = "this node cannot write events and is alone in its cluster, so a backup \
+const EVENT_LOSS_MESSAGE: &str = "this node cannot write events and is alone in its cluster, so a backup \
                             could lose them; check its folder events, and try again";
 
 /// Streams cluster backups from this node's data.
@@ -54,7 +54,7 @@ pub struct BackupsService<RT: AsyncRuntime> {
     snapshots: Arc<SnapshotStore>,
     records: Arc<RecordStore>,
     disk: Arc<dyn Disk>,
-    keeper: Arc<dyn Keeper>,
+    keeper: Arc<dyn SecretStore>,
     at_a_time: Arc<Semaphore>,
 }
 
@@ -64,7 +64,7 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
         snapshots: Arc<SnapshotStore>,
         records: Arc<RecordStore>,
         disk: Arc<dyn Disk>,
-        keeper: Arc<dyn Keeper>,
+        keeper: Arc<dyn SecretStore>,
     ) -> Self {
         let at_a_time = Arc::new(Semaphore::new(AT_A_TIME));
         Self { node, snapshots, records, disk, keeper, at_a_time }
@@ -78,7 +78,7 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
             view.applied().map(|id| id.index)
         };
         let metrics = self.node.raft().data_metrics();
-        let until = RT::Instant::now() + SNAPSHOT_WITHIN;
+        let until = RT::Instant::now() + SNAPSHOT_TIMEOUT;
         loop {
             if metrics.borrow_watched().snapshot.map(|id| id.index) >= needed {
                 break;
@@ -90,7 +90,7 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
             if RT::Instant::now() >= until {
                 return Err(Status::unavailable("no snapshot could be made in time; ask another"));
             }
-            RT::sleep(LOOK_EVERY).await;
+            RT::sleep(POLL_INTERVAL).await;
         }
         let store = self.snapshots.clone();
         let latest = RT::spawn_blocking(move || store.latest()).await.map_err(failed)?;
@@ -174,24 +174,24 @@ fn failed(error: impl std::fmt::Display) -> Status {
 }
 
 /// The next chunk of a backup or the error that aborted it. `None` once the backup is complete.
-type Next = Option<Result<Bytes, Status>>;
+type NextChunk = Option<Result<Bytes, Status>>;
 
 /// A backup in progress and its concurrency permit.
-struct Sending {
+struct BackupInProgress {
     pieces: Pieces,
     state: State,
     principal: PrincipalId,
-    to: mpsc::Sender<Next>,
+    to: mpsc::Sender<NextChunk>,
     disk: Arc<dyn Disk>,
     taken_ms: u64,
     _place: OwnedSemaphorePermit,
 }
 
-impl Sending {
+impl BackupInProgress {
     /// Streams the backup until it completes, or the client stalls or loses permission. The
     /// timeouts ensure that the permit is released.
     async fn send<RT: AsyncRuntime>(mut self) {
-        let until = RT::Instant::now() + SEND_WITHIN;
+        let until = RT::Instant::now() + BACKUP_TIMEOUT;
         loop {
             let read = RT::spawn_blocking(move || {
                 let mut sending = self;
@@ -210,14 +210,16 @@ impl Sending {
                 _ if left.is_zero() => {
                     Some(Err(Status::deadline_exceeded("the backup was not taken within an hour")))
                 }
-                Ok(piece) => match may_go_on(&self.state, &self.principal, SAVE) {
+                Ok(piece) => match check_stream_access(&self.state, &self.principal, SAVE) {
                     Ok(()) => piece.map(Ok),
                     Err(why) => Some(Err(Status::permission_denied(format!("{SAVE} {why}")))),
                 },
                 Err(error) => Some(Err(failed(error))),
             };
             let (is_last, is_complete) = (!matches!(next, Some(Ok(_))), next.is_none());
-            match RT::timeout(TAKE_WITHIN.min(left.max(LOOK_EVERY)), self.to.send(next)).await {
+            match RT::timeout(CHUNK_READ_TIMEOUT.min(left.max(POLL_INTERVAL)), self.to.send(next))
+                .await
+            {
                 Ok(Ok(())) if !is_last => {}
                 Ok(Ok(())) if is_complete => {
                     let Self { disk, taken_ms, .. } = self;
@@ -239,8 +241,8 @@ impl Sending {
     }
 }
 
-fn messages(
-    mut from: mpsc::Receiver<Next>,
+fn backup_response_stream(
+    mut from: mpsc::Receiver<NextChunk>,
 ) -> BoxStream<'static, Result<SaveBackupResponse, Status>> {
     let mut is_over = false;
     Box::pin(stream::poll_fn(move |context| {
@@ -276,8 +278,8 @@ impl<RT: AsyncRuntime> Backups for BackupsService<RT> {
         };
         // Check this before auditing the backup. Waiting would not help, because an operator has to
         // fix the disk.
-        if loses_events::<RT>(self.node.state(), self.node.events()).await {
-            return Err(too_early(LOSES_EVENTS));
+        if would_lose_events::<RT>(self.node.state(), self.node.events()).await {
+            return Err(too_early(EVENT_LOSS_MESSAGE));
         }
         self.audit(&caller, request, reason, authority.is_some()).await?;
         // The snapshot covers everything so far, including the audit entry.
@@ -286,7 +288,7 @@ impl<RT: AsyncRuntime> Backups for BackupsService<RT> {
         let segments = self.records.files(to);
         let reach = segments.last().map(|(segment, _)| segment.to);
         if reach != Some(to) || !self.records.missing().is_empty() {
-            return Err(Status::unavailable(ASK_ANOTHER));
+            return Err(Status::unavailable(TRY_ANOTHER_NODE));
         }
         let name = {
             let view = self.node.state().view();
@@ -308,9 +310,10 @@ impl<RT: AsyncRuntime> Backups for BackupsService<RT> {
         let (to, from) = mpsc::channel(1);
         let state = self.node.state().clone();
         let (principal, disk) = (caller.principal, self.disk.clone());
-        let sending = Sending { pieces, state, principal, to, disk, taken_ms, _place: place };
+        let sending =
+            BackupInProgress { pieces, state, principal, to, disk, taken_ms, _place: place };
         // The task ends when the client disconnects or times out.
         drop(RT::spawn(sending.send::<RT>()));
-        Ok(Response::new(messages(from)))
+        Ok(Response::new(backup_response_stream(from)))
     }
 }

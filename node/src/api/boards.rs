@@ -51,15 +51,15 @@ const FOLLOW: &str = "/quorumcall.api.v1.Boards/Follow";
 /// Maximum number of concurrent dashboard streams.
 const FOLLOWED_MAX: usize = 64;
 /// Minimum interval between responses triggered by state changes.
-const CHANGED_EVERY: Duration = Duration::from_millis(250);
+const UPDATE_INTERVAL_MIN: Duration = Duration::from_millis(250);
 /// Minimum interval between responses triggered by new requests.
 const ASKED_EVERY: Duration = Duration::from_millis(100);
 /// Maximum interval between responses, since displayed ages change even when the state does not.
-const AGED_EVERY: Duration = Duration::from_secs(1);
+const UPDATE_INTERVAL_MAX: Duration = Duration::from_secs(1);
 /// Maximum number of requests read per response. Only the latest takes effect.
 const REQUESTS_MAX: usize = 64;
 /// How long an explanation of waiting contacts is cached.
-const EXPLAINED_EVERY: Duration = Duration::from_secs(1);
+const EXPLANATION_TTL: Duration = Duration::from_secs(1);
 /// Maximum number of distinct demands explained per state lock, and per window.
 const DEMANDS_MAX: usize = 8;
 /// Maximum number of distinct demands in a queue whose exclusion reasons a filter can match. Each
@@ -91,7 +91,7 @@ impl<RT: AsyncRuntime> Boards for BoardsService<RT> {
             let words = format!("this node tells {FOLLOWED_MAX} boards already; ask another one");
             Status::unavailable(words)
         })?;
-        let following = Following {
+        let following = BoardSubscription {
             reads: self.reads.clone(),
             principal,
             requests: request.into_inner(),
@@ -114,7 +114,7 @@ impl<RT: AsyncRuntime> Boards for BoardsService<RT> {
     }
 }
 
-struct Following<RT: AsyncRuntime> {
+struct BoardSubscription<RT: AsyncRuntime> {
     reads: ReadsService<RT>,
     principal: PrincipalId,
     requests: Streaming<api::FollowRequest>,
@@ -131,7 +131,7 @@ struct Following<RT: AsyncRuntime> {
     _place: OwnedSemaphorePermit,
 }
 
-impl<RT: AsyncRuntime> Following<RT> {
+impl<RT: AsyncRuntime> BoardSubscription<RT> {
     async fn next(&mut self) -> Result<api::FollowResponse, Status> {
         match self.told.take() {
             None => {
@@ -155,8 +155,8 @@ impl<RT: AsyncRuntime> Following<RT> {
         loop {
             let pause = match (asked, has_changed) {
                 (1.., _) => ASKED_EVERY,
-                (0, true) => CHANGED_EVERY,
-                (0, false) => AGED_EVERY,
+                (0, true) => UPDATE_INTERVAL_MIN,
+                (0, false) => UPDATE_INTERVAL_MAX,
             };
             let may_read = !self.is_silent && asked < REQUESTS_MAX;
             let next = {
@@ -183,7 +183,7 @@ impl<RT: AsyncRuntime> Following<RT> {
                 }
                 Select3::First(Ok(None)) => self.is_silent = true,
                 Select3::First(Err(status)) => return Err(status),
-                Select3::Second(()) if self.is_ending() => return Ok(()),
+                Select3::Second(()) if self.is_shutting_down() => return Ok(()),
                 Select3::Second(()) => has_changed = true,
                 Select3::Third(()) => return Ok(()),
             }
@@ -192,19 +192,19 @@ impl<RT: AsyncRuntime> Following<RT> {
 
     /// Returns whether the node is shutting down. A halted node is not: it keeps reporting that it
     /// is halted.
-    fn is_ending(&self) -> bool {
+    fn is_shutting_down(&self) -> bool {
         let state = self.reads.node().state();
         state.is_closed() && state.halted().is_none()
     }
 
     async fn answer(&mut self) -> Result<api::FollowResponse, Status> {
-        if self.is_ending() {
+        if self.is_shutting_down() {
             return Err(Status::unavailable("this node is ending; ask another one"));
         }
         let now = RT::Instant::now();
         let node = self.reads.node().clone();
         self.told = Some((now, Seen::now(&node, self.is_patient)));
-        let known = self.exclusions.clone().filter(|(at, _)| now < *at + EXPLAINED_EVERY);
+        let known = self.exclusions.clone().filter(|(at, _)| now < *at + EXPLANATION_TTL);
         let (window, state) = (self.window.clone(), node.state().clone());
         let looked = self.reads.look(
             Viewer::Caller(&self.principal),
@@ -224,7 +224,7 @@ impl<RT: AsyncRuntime> Following<RT> {
         if let Some(asked) = asked {
             self.exclusions = Some((now, asked));
         }
-        node.neighbours().watch_lines();
+        node.neighbours().watch_links();
         if let Some(cluster) = &mut answer.cluster {
             cluster::complete(cluster, &node, &freshness);
         }
@@ -243,7 +243,7 @@ fn rows(
 ) -> (api::FollowResponse, Option<Arc<Exclusions>>) {
     let is_due = known.is_none();
     let mut exclusions = known.unwrap_or_default();
-    if let Some(waiting) = window.to_explain(board).filter(|_| is_due) {
+    if let Some(waiting) = window.contacts_to_explain(board).filter(|_| is_due) {
         let examples = exclusions.lacking(board, waiting, FILTERED_DEMANDS_MAX);
         for some in examples.chunks(DEMANDS_MAX) {
             Arc::make_mut(&mut exclusions).extend(ask(some));

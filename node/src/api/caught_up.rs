@@ -6,13 +6,13 @@ use std::time::Duration;
 use openraft_rt::AsyncRuntime;
 use tonic::Status;
 
-use crate::node::{LAG_USUAL, Node};
+use crate::node::{NORMAL_LAG_MAX, Node};
 
 /// Maximum time that a read waits for the node to catch up. Clients fail over to another node after
 /// one second.
-const CAUGHT_UP_WITHIN: Duration = Duration::from_millis(800);
+const CATCH_UP_TIMEOUT: Duration = Duration::from_millis(800);
 /// Retry delay while there is no leader.
-const AGAIN_AFTER: Duration = Duration::from_millis(50);
+const RETRY_DELAY: Duration = Duration::from_millis(50);
 
 /// Ensures that this node knows of all erasures: it has caught up with the leader since it started
 /// and is not lagging far behind.
@@ -25,15 +25,15 @@ const AGAIN_AFTER: Duration = Duration::from_millis(50);
 ///
 /// Returns `Unavailable` if the node cannot catch up in time; another node may be able to answer.
 pub(super) async fn knows_erased<RT: AsyncRuntime>(node: &Node<RT>) -> Result<(), Status> {
-    if node.streams().have_begun() && node.freshness().lag <= LAG_USUAL {
+    if node.streams().have_begun() && node.freshness().lag <= NORMAL_LAG_MAX {
         return Ok(());
     }
     let caught_up = async {
         while node.catch_up().await.is_err() {
-            RT::sleep(AGAIN_AFTER).await;
+            RT::sleep(RETRY_DELAY).await;
         }
     };
-    RT::timeout(CAUGHT_UP_WITHIN, caught_up).await.map_err(|_| {
+    RT::timeout(CATCH_UP_TIMEOUT, caught_up).await.map_err(|_| {
         Status::unavailable(
             "this node does not know yet whether customers were erased while it was away, and shows \
              no past contacts until it has caught up with the leader; ask another node, or try again",

@@ -20,7 +20,7 @@ pub struct Contract {
 
 /// A `google.protobuf.FileDescriptorSet` whose files stay encoded.
 #[derive(Clone, PartialEq, Message)]
-struct Files {
+struct EncodedDescriptorSet {
     #[prost(bytes = "bytes", repeated, tag = "1")]
     file: Vec<Bytes>,
 }
@@ -36,7 +36,7 @@ pub fn contract() -> &'static Contract {
 impl Contract {
     fn read(descriptors: Bytes) -> Result<Self, prost::DecodeError> {
         let mut contract = Self::default();
-        for encoded in Files::decode(descriptors)?.file {
+        for encoded in EncodedDescriptorSet::decode(descriptors)?.file {
             let file = FileDescriptorProto::decode(encoded.clone())?;
             contract.add(&file);
             contract.files.insert(file.name().to_owned(), encoded);

@@ -48,13 +48,13 @@ use crate::submit::answer_to_wire;
 /// node.
 pub const RECORDS_MISSING: &str = "quorumcall-records-missing";
 /// How long after a contact closes a reconnecting connector may still report its recording.
-const RECORDINGS_TOLD_WITHIN: Millis = Millis::days(30);
+const RECORDING_REPORT_WINDOW: Millis = Millis::days(30);
 
-/// Maximum number of [spellings](Traces::spellings) listed in one erasure.
+/// Maximum number of [spellings](CustomerReferences::spellings) listed in one erasure.
 const SPELLINGS_MAX: usize = 64;
 
 /// Ranges of log indexes.
-type Ranges = [RangeInclusive<u64>];
+type LogIndexRanges = [RangeInclusive<u64>];
 
 impl<RT: AsyncRuntime> AdministrationService<RT> {
     /// Erases a customer. Sets `RECORDS_MISSING` if recordings referenced only by missing records
@@ -63,15 +63,15 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         &self,
         message: Request<api::EraseCustomerRequest>,
     ) -> Result<Response<api::Answer>, Status> {
-        let mut answer = self.erase_known(message).await?;
+        let mut answer = self.erase_customer_data(message).await?;
         let is_done = matches!(answer.get_ref().answer, Some(Outcome::Committed(_)));
-        if is_done && self.records.is_index_lacking() {
+        if is_done && self.records.is_index_incomplete() {
             answer.metadata_mut().insert(RECORDS_MISSING, MetadataValue::from_static("true"));
         }
         Ok(answer)
     }
 
-    async fn erase_known(
+    async fn erase_customer_data(
         &self,
         message: Request<api::EraseCustomerRequest>,
     ) -> Result<Response<api::Answer>, Status> {
@@ -86,7 +86,7 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
             return Ok(refused("malformed", why));
         }
         // Catch up first, because the erasure key may have just been created.
-        if let Some(answer) = self.turns_away(&caller).await? {
+        if let Some(answer) = self.check_still_admitted(&caller).await? {
             return Ok(Response::new(answer_to_wire(answer)));
         }
         let id = request.as_ref().and_then(|request| <[u8; 16]>::try_from(&*request.id).ok());
@@ -101,14 +101,14 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         if let Some(answer) = first {
             return Ok(Response::new(answer));
         }
-        if self.records.is_index_lacking() {
-            let mut heard = self.node.neighbours().lacking_records();
+        if self.records.is_index_incomplete() {
+            let mut heard = self.node.neighbours().missing_record_ranges();
             let others = self.node.directory().others().into_iter().map(|(node, member)| {
                 // Assume that a node that has not responded yet has all records.
                 (member.address, heard.remove(&node).unwrap_or_default())
             });
             let others: Vec<_> = others.collect();
-            if let Some(words) = ask_another(&self.records.lacking(), &others) {
+            if let Some(words) = missing_records_redirect(&self.records.lacking(), &others) {
                 return Ok(not_yet(&words));
             }
         }
@@ -121,7 +121,10 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         let typed = [customer.clone(), plain(&customer).into_owned()];
         let mut spellings: BTreeSet<_> = names.iter().cloned().chain(typed).collect();
         let (records, recent) = (self.records.clone(), self.state.recent_records());
-        let found = RT::spawn_blocking(move || traces(&board, &records, &recent, &names)).await;
+        let found = RT::spawn_blocking(move || {
+            collect_customer_references(&board, &records, &recent, &names)
+        })
+        .await;
         let found = found.map_err(|error| Status::internal(error.to_string()))?;
         let found = match found {
             Ok(found) => found,
@@ -129,34 +132,34 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         };
         spellings.extend(found.spellings.iter().take(SPELLINGS_MAX).cloned());
         let hashes: Vec<_> = spellings.iter().map(|name| hashed(key, name)).collect();
-        let (contacts, recordings) = (found.contacts_to_name(now), found.recordings);
+        let (contacts, recordings) = (found.contacts_to_list(now), found.recordings);
         let recordings: Vec<_> = recordings.into_iter().collect();
         let commands = recordings.len().div_ceil(ERASED_RECORDINGS_MAX);
         let commands = commands.max(contacts.len().div_ceil(ERASED_CONTACTS_MAX));
         for n in 1..commands {
-            let recordings = nth_part(&recordings, n, ERASED_RECORDINGS_MAX);
-            let contacts = nth_part(&contacts, n, ERASED_CONTACTS_MAX);
+            let recordings = nth_chunk(&recordings, n, ERASED_RECORDINGS_MAX);
+            let contacts = nth_chunk(&contacts, n, ERASED_CONTACTS_MAX);
             let request = request.clone().map(|request| stored::Request {
                 id: RT::thread_rng().random::<[u8; 16]>().to_vec().into(),
                 ..request
             });
-            let part = hash_of_part(key, &customer, recordings, contacts);
+            let part = erasure_chunk_hash(key, &customer, recordings, contacts);
             let erase = erase(key, &[part], recordings, contacts);
             let done = self.administer(caller.clone(), request, reason.clone(), erase).await?;
             if !matches!(done.get_ref().answer, Some(Outcome::Committed(_))) {
-                return Ok(if n > 1 { in_part(done) } else { done });
+                return Ok(if n > 1 { mark_partially_committed(done) } else { done });
             }
         }
-        let recordings = nth_part(&recordings, 0, ERASED_RECORDINGS_MAX);
-        let erase = erase(key, &hashes, recordings, nth_part(&contacts, 0, ERASED_CONTACTS_MAX));
+        let recordings = nth_chunk(&recordings, 0, ERASED_RECORDINGS_MAX);
+        let erase = erase(key, &hashes, recordings, nth_chunk(&contacts, 0, ERASED_CONTACTS_MAX));
         let done = self.administer(caller, request, reason, erase).await?;
-        Ok(if commands > 1 { in_part(done) } else { done })
+        Ok(if commands > 1 { mark_partially_committed(done) } else { done })
     }
 }
 
 /// Rewrites the answer to a failed command to report that earlier commands of the erasure were
 /// committed.
-fn in_part(answer: Response<api::Answer>) -> Response<api::Answer> {
+fn mark_partially_committed(answer: Response<api::Answer>) -> Response<api::Answer> {
     let words = |why: &str| {
         let why = why.strip_prefix(NOTHING_DONE).unwrap_or(why);
         format!("the customer is erased only in part: {why}")
@@ -182,12 +185,15 @@ fn in_part(answer: Response<api::Answer>) -> Response<api::Answer> {
 /// node has any of them.
 ///
 /// `others` lists the address and missing ranges of each other node.
-fn ask_another(own: &Ranges, others: &[(String, Vec<RangeInclusive<u64>>)]) -> Option<String> {
+fn missing_records_redirect(
+    own: &LogIndexRanges,
+    others: &[(String, Vec<RangeInclusive<u64>>)],
+) -> Option<String> {
     let all = || others.iter().map(|(_, lacking)| &lacking[..]).chain([own]);
     if !is_elsewhere(own, all()) {
         return None;
     }
-    let knows_all = |lacking: &Ranges| lacking.is_empty() || !is_elsewhere(lacking, all());
+    let knows_all = |lacking: &LogIndexRanges| lacking.is_empty() || !is_elsewhere(lacking, all());
     let able = others.iter().filter(|(_, lacking)| knows_all(lacking));
     let able: Vec<_> = able.map(|(address, _)| address.as_str()).collect();
     Some(match able.is_empty() {
@@ -220,13 +226,18 @@ fn erase(
 }
 
 /// Returns the `n`th chunk of at most `most` items, or an empty slice.
-fn nth_part<T>(all: &[T], n: usize, most: usize) -> &[T] {
+fn nth_chunk<T>(all: &[T], n: usize, most: usize) -> &[T] {
     all.chunks(most).nth(n).unwrap_or_default()
 }
 
 /// Returns the hash for a chunk of a customer's recordings and contacts. It matches no customer and
 /// is stable across retries.
-fn hash_of_part(key: u128, customer: &str, recordings: &[Label], contacts: &[String]) -> u128 {
+fn erasure_chunk_hash(
+    key: u128,
+    customer: &str,
+    recordings: &[Label],
+    contacts: &[String],
+) -> u128 {
     let first = recordings.first().map(Label::as_str);
     let first = first.or_else(|| contacts.first().map(String::as_str)).unwrap_or_default();
     hashed(key, &format!("{customer}\0{first}"))
@@ -234,7 +245,7 @@ fn hash_of_part(key: u128, customer: &str, recordings: &[Label], contacts: &[Str
 
 /// References to a customer's data that is held outside the records.
 #[derive(Default)]
-struct Traces {
+struct CustomerReferences {
     /// The references to all recordings.
     recordings: BTreeSet<Label>,
     /// Closed contacts and their closing times.
@@ -246,7 +257,7 @@ struct Traces {
     spellings: BTreeSet<String>,
 }
 
-impl Traces {
+impl CustomerReferences {
     fn add(&mut self, contact: &ContactRecord, names: &[String]) {
         for written in contact.customers_as_written().iter().filter(|name| !name.is_ascii()) {
             if names.iter().any(|name| *name == canonical(written)) {
@@ -259,9 +270,9 @@ impl Traces {
 
     /// Returns the live contacts, followed by recently closed ones for which a connector may still
     /// report recordings.
-    fn contacts_to_name(&self, now: LogTime) -> Vec<String> {
+    fn contacts_to_list(&self, now: LogTime) -> Vec<String> {
         let mut latest: Vec<_> = self.contacts.iter().collect();
-        latest.retain(|(_, closed)| now.since(**closed) <= RECORDINGS_TOLD_WITHIN);
+        latest.retain(|(_, closed)| now.since(**closed) <= RECORDING_REPORT_WINDOW);
         latest.sort_unstable_by_key(|(_, closed)| Reverse(**closed));
         let room = ERASED_CONTACTS_MAX.saturating_sub(self.live.len());
         let latest = latest.into_iter().take(room).map(|(id, _)| id);
@@ -271,13 +282,13 @@ impl Traces {
 
 /// Collects the references to a customer known by any of `names`. `recent` holds the latest
 /// records, which may not be on disk yet.
-fn traces(
+fn collect_customer_references(
     board: &Board,
     records: &RecordStore,
     recent: &[Arc<LoggedRecord>],
     names: &[String],
-) -> Result<Traces, StorageError> {
-    let mut found = Traces::default();
+) -> Result<CustomerReferences, StorageError> {
+    let mut found = CustomerReferences::default();
     records.find_each(By::Customers(names.to_vec()), |logged| {
         let Record::Contact(contact) = logged.record else { return };
         // Index keys can collide between customers.
@@ -373,19 +384,21 @@ mod tests {
             store.write_segment(0..=written as u64 - 1, on_disk.to_vec()).unwrap();
             let recent: Vec<_> = recent.iter().cloned().map(Arc::new).collect();
             let (board, names) = (Centre::new().board(), ["C-17", ERASED].map(str::to_owned));
-            let found = traces(&board, &store, &recent, &names).unwrap();
+            let found = collect_customer_references(&board, &store, &recent, &names).unwrap();
             let expected = ["kyiv:1", "kyiv:1-late", "kyiv:3", "kyiv:3-late"].map(reference);
             assert_eq!(found.recordings, BTreeSet::from(expected), "{written} are in a file");
-            assert_eq!(found.contacts_to_name(LogTime(9)), ["call-3", "call-1"]);
+            assert_eq!(found.contacts_to_list(LogTime(9)), ["call-3", "call-1"]);
             let next_year = LogTime(9).plus(Millis::days(365));
-            assert!(found.contacts_to_name(next_year).is_empty());
+            assert!(found.contacts_to_list(next_year).is_empty());
         }
     }
 
     #[test]
     fn partial_erasure_failure_is_reported_as_partial() {
         let told = |answer: Answer| {
-            answer_from_wire(Some(in_part(Response::new(answer_to_wire(answer))).into_inner()))
+            answer_from_wire(Some(
+                mark_partially_committed(Response::new(answer_to_wire(answer))).into_inner(),
+            ))
         };
         let words = "the customer is erased only in part: the reason";
         for why in ["the reason", "nothing was done: the reason"] {
@@ -402,21 +415,25 @@ mod tests {
 
     #[test]
     fn node_with_missing_records_names_complete_nodes() {
-        let others = |lacking: [&Ranges; 3]| {
+        let others = |lacking: [&LogIndexRanges; 3]| {
             let addresses = ["kyiv:7400", "lviv:7400", "odesa:7400"].map(String::from);
             addresses.into_iter().zip(lacking.map(<[_]>::to_vec)).collect::<Vec<_>>()
         };
         let (old, new) = ([1..=9], [20..=29]);
-        let words = ask_another(&old, &others([&[], &old, &[]])).unwrap();
+        let words = missing_records_redirect(&old, &others([&[], &old, &[]])).unwrap();
         assert!(words.ends_with("ask kyiv:7400 or odesa:7400 instead"), "{words}");
-        assert_eq!(ask_another(&old, &others([&old, &[0..=9], &old])), None, "nobody has them");
-        assert_eq!(ask_another(&old, &[]), None);
+        assert_eq!(
+            missing_records_redirect(&old, &others([&old, &[0..=9], &old])),
+            None,
+            "nobody has them"
+        );
+        assert_eq!(missing_records_redirect(&old, &[]), None);
         // Every node lacks something that another node has.
-        let words = ask_another(&old, &others([&new, &new, &old])).unwrap();
+        let words = missing_records_redirect(&old, &others([&new, &new, &old])).unwrap();
         assert!(words.contains("no node has all records yet"), "{words}");
         // No node has the newer range.
         let both = [1..=9, 20..=29];
-        let words = ask_another(&both, &others([&new, &both, &both])).unwrap();
+        let words = missing_records_redirect(&both, &others([&new, &both, &both])).unwrap();
         assert!(words.ends_with("ask kyiv:7400 instead"), "{words}");
     }
 }

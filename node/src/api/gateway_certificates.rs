@@ -17,19 +17,21 @@ use proto::api::v1::gateway_certificates_server::GatewayCertificates;
 use tonic::{Request, Response, Status};
 
 use super::intake::who;
-use crate::identity::{Keeper, SKEW, Signed, SigningRequest, Subject, Validity, node_principal};
+use crate::identity::{
+    SKEW, SecretStore, Signed, SigningRequest, Subject, Validity, node_principal,
+};
 use crate::node::Node;
 use crate::rpc::Proof;
 use crate::submit::{Answer, way_in};
 
 /// The remaining validity at which a certificate is renewed. A failing renewal has two months before it raises an alarm.
-const RENEW_WITHIN: Millis = Millis::days(90);
+const RENEWAL_WINDOW: Millis = Millis::days(90);
 /// The validity of a renewed certificate.
-const RENEWED_FOR: Millis = Millis::days(365);
+const RENEWED_VALIDITY: Millis = Millis::days(365);
 
 pub(super) struct GatewayCertificatesService<RT: AsyncRuntime> {
     pub node: Node<RT>,
-    pub keeper: Arc<dyn Keeper>,
+    pub keeper: Arc<dyn SecretStore>,
 }
 
 #[tonic::async_trait]
@@ -60,9 +62,9 @@ impl<RT: AsyncRuntime> GatewayCertificates for GatewayCertificatesService<RT> {
         let listed = listed.ok_or_else(|| {
             Status::failed_precondition("the certificate is not listed: it was issued offline")
         })?;
-        let is_due = listed.expires < now.plus(RENEW_WITHIN);
+        let is_due = listed.expires < now.plus(RENEWAL_WINDOW);
         // Certificates have a resolution of seconds.
-        let expires = if is_due { now.plus(RENEWED_FOR) } else { listed.expires };
+        let expires = if is_due { now.plus(RENEWED_VALIDITY) } else { listed.expires };
         let expires = LogTime(expires.0 / 1_000 * 1_000);
         if !is_due && expires.0 <= request.expires_ms {
             return Ok(Response::new(api::RenewCertificateResponse { certificate: None }));

@@ -18,7 +18,7 @@ use super::contract::contract;
 use crate::node::Node;
 
 /// How often a watch checks the quorum, whose loss raises no event.
-const CHECK_QUORUM_EVERY: Duration = Duration::from_millis(250);
+const QUORUM_CHECK_INTERVAL: Duration = Duration::from_millis(250);
 
 pub(super) struct HealthService<RT: AsyncRuntime>(pub(super) Node<RT>);
 
@@ -64,7 +64,7 @@ async fn changed<RT: AsyncRuntime>(
         };
         // An error means that the node is shutting down, which also counts as a change.
         let begun = pin!(begun);
-        let timer = pin!(RT::sleep(CHECK_QUORUM_EVERY));
+        let timer = pin!(RT::sleep(QUORUM_CHECK_INTERVAL));
         let others = pin!(RT::select3(begun, fence, timer));
         RT::select3(applied, metrics.changed(), others).await;
     }

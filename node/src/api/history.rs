@@ -22,26 +22,26 @@ use tonic::{Request, Response, Status};
 
 use super::caught_up::knows_erased;
 use super::intake::{caller, who};
-use super::permissions::{COUNTING, READING};
+use super::permissions::{READER_ROLES, STATS_READER_ROLES};
 use super::reads::cluster::{is_in_service, leave_out};
-use super::reads::{leave_trace, page_rows};
-use super::sight::{Choice, Sight, has_queue};
-use super::watches::Kinds;
+use super::reads::{audit_customer_read, page_rows};
+use super::sight::{Choice, VisibleScope, has_queue};
+use super::watches::EventKindSet;
 use crate::node::Node;
-use crate::storage::events::names_one;
+use crate::storage::events::names_erased_customer;
 use crate::storage::records::{Forgotten, RecordStore};
-use crate::storage::screens::{HOURS_KEPT, KeptScreen};
+use crate::storage::screens::{KeptScreen, RETENTION_HOURS};
 
 /// Maximum number of points in a time series. Exceeds the number of columns on a wallboard.
 const POINTS_MAX: u32 = 1_000;
 /// Maximum time span of a time series, in milliseconds.
-const CURVE_MS_MAX: u64 = HOURS_KEPT * 3_600_000;
+const TIME_SERIES_MS_MAX: u64 = RETENTION_HOURS * 3_600_000;
 /// Event bytes at which a response is considered full. Clients accept 4 MiB by default.
 const BYTES_MAX: usize = 1 << 20;
 /// Maximum number of entries scanned per response, since a filter may match none of millions.
-const LOOKED_AT_MAX: usize = 500_000;
+const SCANNED_ENTRIES_MAX: usize = 500_000;
 /// Maximum number of contact record lookups per response to a scoped caller.
-const LOOKED_UP_MAX: usize = 5_000;
+const RECORD_LOOKUPS_MAX: usize = 5_000;
 
 pub(super) struct HistoryService<RT: AsyncRuntime> {
     node: Node<RT>,
@@ -54,8 +54,12 @@ impl<RT: AsyncRuntime> HistoryService<RT> {
         Self { node, records, turn: Arc::new(Semaphore::new(1)) }
     }
 
-    fn sight<T>(&self, request: &Request<T>, roles: &'static [Role]) -> Result<Sight, Status> {
-        let sight = Sight::of(&caller(request)?, roles, self.node.state());
+    fn sight<T>(
+        &self,
+        request: &Request<T>,
+        roles: &'static [Role],
+    ) -> Result<VisibleScope, Status> {
+        let sight = VisibleScope::of(&caller(request)?, roles, self.node.state());
         sight.map_err(|why| Status::permission_denied(format!("the history {why}")))
     }
 
@@ -81,7 +85,7 @@ impl<RT: AsyncRuntime> History for HistoryService<RT> {
         &self,
         request: Request<api::GetScreenRequest>,
     ) -> Result<Response<api::GetScreenResponse>, Status> {
-        let sight = self.sight(&request, COUNTING)?;
+        let sight = self.sight(&request, STATS_READER_ROLES)?;
         let at = LogTime(request.into_inner().at_ms);
         let screens = self.node.screens().clone();
         let screen =
@@ -93,13 +97,13 @@ impl<RT: AsyncRuntime> History for HistoryService<RT> {
         &self,
         request: Request<api::GetCurveRequest>,
     ) -> Result<Response<api::GetCurveResponse>, Status> {
-        let sight = self.sight(&request, READING)?;
+        let sight = self.sight(&request, READER_ROLES)?;
         let api::GetCurveRequest { from_ms, to_ms, points } = request.into_inner();
         if !(1..=POINTS_MAX).contains(&points) {
             let words = format!("a curve has from 1 to {POINTS_MAX} points, not {points}");
             return Err(Status::invalid_argument(words));
         }
-        if to_ms.checked_sub(from_ms).is_none_or(|time| time > CURVE_MS_MAX) {
+        if to_ms.checked_sub(from_ms).is_none_or(|time| time > TIME_SERIES_MS_MAX) {
             return Err(Status::invalid_argument(
                 "a curve is about 31 days at most, ahead in time",
             ));
@@ -117,13 +121,13 @@ impl<RT: AsyncRuntime> History for HistoryService<RT> {
         &self,
         request: Request<api::ListEventsRequest>,
     ) -> Result<Response<api::ListEventsResponse>, Status> {
-        let (caller, sight) = (who(&request)?, self.sight(&request, READING)?);
+        let (caller, sight) = (who(&request)?, self.sight(&request, READER_ROLES)?);
         let api::ListEventsRequest { from_ms, to_ms, kinds, size, before } = request.into_inner();
-        let kinds = Kinds::parse(&kinds)?;
+        let kinds = EventKindSet::parse(&kinds)?;
         let size = page_rows(size)?;
-        if kinds.name_customers() {
+        if kinds.has_customer_data() {
             knows_erased(&self.node).await?;
-            leave_trace(&self.node, &caller, None, None).await?;
+            audit_customer_read(&self.node, &caller, None, None).await?;
         }
         let forgotten = Forgotten::by(self.node.state().view().centre());
         let (events, records) = (self.node.events().clone(), self.records.clone());
@@ -131,11 +135,12 @@ impl<RT: AsyncRuntime> History for HistoryService<RT> {
             let mut choice = Choice::new(sight, records);
             let mut answer = api::ListEventsResponse::default();
             let (mut bytes, mut looked_at) = (0, 0);
-            events.visit_back(LogTime(from_ms)..LogTime(to_ms), before, |entry| {
+            events.visit_newest_first(LogTime(from_ms)..LogTime(to_ms), before, |entry| {
                 if before.is_some_and(|before| entry.index >= before) {
                     return ControlFlow::Continue(());
                 }
-                let is_much = looked_at >= LOOKED_AT_MAX || choice.looked_up() >= LOOKED_UP_MAX;
+                let is_much =
+                    looked_at >= SCANNED_ENTRIES_MAX || choice.looked_up() >= RECORD_LOOKUPS_MAX;
                 if answer.events.len() >= size || bytes >= BYTES_MAX || is_much {
                     answer.next = Some(entry.index + 1);
                     return ControlFlow::Break(());
@@ -143,7 +148,7 @@ impl<RT: AsyncRuntime> History for HistoryService<RT> {
                 looked_at += 1;
                 let told = |event: &Event| {
                     let is_told = kinds.has(event)
-                        && !names_one(&forgotten, entry.index, event)
+                        && !names_erased_customer(&forgotten, entry.index, event)
                         && choice.has(event);
                     is_told.then(|| event_to_stored(&choice.told(event)))
                 };

@@ -33,9 +33,11 @@ use proto::stored::v1::identity_command;
 use proto::stored::v1::submission::Command as Group;
 use tonic::{Request, Response, Status};
 
-use super::intake::{Intake, asked_by, refused, refused_for, who};
+use super::intake::{Intake, asked_by, refused, rejection_response, who};
 use super::reads::{freshness, page_rows};
-use crate::identity::{Authority, Keeper, SigningRequest, Subject, Validity, fingerprint, serial};
+use crate::identity::{
+    Authority, SecretStore, SigningRequest, Subject, Validity, fingerprint, serial,
+};
 use crate::node::Node;
 use crate::rpc::Caller;
 
@@ -53,11 +55,11 @@ pub(super) struct IdentitiesService<RT: AsyncRuntime> {
     pub node: Node<RT>,
     pub intake: Intake<RT>,
     /// Provides the CA key, if this node has it.
-    pub keeper: Arc<dyn Keeper>,
+    pub keeper: Arc<dyn SecretStore>,
 }
 
 /// A certificate to be issued, derived from the request alone.
-struct Wanted {
+struct CertificateSpec {
     submission: Submission,
     subject: PrincipalId,
     request: SigningRequest,
@@ -65,14 +67,14 @@ struct Wanted {
     validity: Validity,
 }
 
-impl Wanted {
+impl CertificateSpec {
     /// Parses and validates a request. The error is the answer to send to the client.
     fn read(
         centre: &Centre,
         caller: &Caller,
         message: api::IssueCertificateRequest,
     ) -> Result<Self, Box<api::Answer>> {
-        let refusal = |why: Rejection| Box::new(refused_for(&why).into_inner());
+        let refusal = |why: Rejection| Box::new(rejection_response(&why).into_inner());
         let api::IssueCertificateRequest { request, reason, principal, signing_request, days } =
             message;
         let Some(issued) = &request else {
@@ -116,14 +118,14 @@ impl Wanted {
 }
 
 impl<RT: AsyncRuntime> IdentitiesService<RT> {
-    async fn answer(&self, wanted: Wanted) -> Outcome {
+    async fn answer(&self, wanted: CertificateSpec) -> Outcome {
         let keeper = self.keeper.clone();
         let kept = RT::spawn_blocking(move || keeper.authority()).await;
         let authority = match kept {
             Ok(Ok(Some(authority))) => authority,
             Ok(Ok(None)) => {
                 let why = "this node does not have the key of the cluster's authority";
-                return self.ask_others(why, true);
+                return self.redirect_to_voters(why, true);
             }
             Ok(Err(error)) => {
                 tracing::error!(%error, "the key of the authority cannot be read");
@@ -147,8 +149,8 @@ impl<RT: AsyncRuntime> IdentitiesService<RT> {
         self.sign(&authority, wanted)
     }
 
-    fn sign(&self, authority: &Authority, wanted: Wanted) -> Outcome {
-        let Wanted { subject, request, serial, validity, .. } = wanted;
+    fn sign(&self, authority: &Authority, wanted: CertificateSpec) -> Outcome {
+        let CertificateSpec { subject, request, serial, validity, .. } = wanted;
         let roles = roles_to_stored(&self.node.state().view().centre().roles_of(&subject));
         match authority.sign(&Subject::Client(subject), &request, serial, validity) {
             Ok(certificate) => Outcome::Issued(api::IssuedCertificate {
@@ -166,11 +168,11 @@ impl<RT: AsyncRuntime> IdentitiesService<RT> {
     }
 
     fn elsewhere(&self, why: &str) -> Outcome {
-        self.ask_others(why, false)
+        self.redirect_to_voters(why, false)
     }
 
     /// Redirects the caller to the voters, which hold the CA key.
-    fn ask_others(&self, why: &str, key_missing: bool) -> Outcome {
+    fn redirect_to_voters(&self, why: &str, key_missing: bool) -> Outcome {
         let voters: Vec<_> = self.node.raft().voter_ids().collect();
         let others = self.node.directory().others().into_iter();
         let others = others.filter(|(node, _)| voters.contains(node));
@@ -276,7 +278,8 @@ impl<RT: AsyncRuntime> Identities for IdentitiesService<RT> {
         message: Request<api::IssueCertificateRequest>,
     ) -> Result<Response<api::IssueCertificateResponse>, Status> {
         let caller = who(&message)?;
-        let wanted = Wanted::read(self.node.state().view().centre(), &caller, message.into_inner());
+        let wanted =
+            CertificateSpec::read(self.node.state().view().centre(), &caller, message.into_inner());
         let result = match wanted {
             Ok(wanted) => self.answer(wanted).await,
             Err(refusal) => Outcome::Answer(*refusal),

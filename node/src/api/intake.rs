@@ -51,7 +51,7 @@ impl<RT: AsyncRuntime> Intake<RT> {
     pub(super) async fn carry_out(&self, submission: stored::Submission) -> Response<api::Answer> {
         match submission_from_stored(submission) {
             Ok(submission) => self.call(&submission).await,
-            Err(refusal) => refused_for(&refusal),
+            Err(refusal) => rejection_response(&refusal),
         }
     }
 
@@ -97,11 +97,11 @@ pub(super) fn asked_by(
 
 /// Builds a rejection for a command that never reached the log.
 pub(super) fn refused(code: &str, message: impl Into<String>) -> Response<api::Answer> {
-    Response::new(answer_to_wire(Answer::refused_here(code, message)))
+    Response::new(answer_to_wire(Answer::rejected_locally(code, message)))
 }
 
 /// Like `refused`, but takes a state machine `Rejection`.
-pub(super) fn refused_for(why: &Rejection) -> Response<api::Answer> {
+pub(super) fn rejection_response(why: &Rejection) -> Response<api::Answer> {
     Response::new(answer_to_wire(Answer::refused(0, why)))
 }
 

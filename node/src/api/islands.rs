@@ -27,7 +27,7 @@ use crate::node::Node;
 use crate::rpc::Caller;
 
 /// Maximum number of merged islands in a response. Bounded because gateways poll every second.
-const GIVEN_BACK_MAX: usize = 50;
+const MERGED_ISLANDS_MAX: usize = 50;
 
 /// Starts, ends and reports on this node's islands.
 pub(super) struct IslandsService<RT: AsyncRuntime> {
@@ -134,7 +134,7 @@ impl<RT: AsyncRuntime> IslandsApi for IslandsService<RT> {
         let caller = who(&request)?;
         let Self { node, islands } = self;
         let heard = islands.heard(node);
-        let after = islands.begin_after(node);
+        let after = islands.start_delay(node);
         let refuses = islands.refuses(node, &caller.principal, false).unwrap_or_default();
         let island = islands.last().and_then(|island| self.status_of(&island));
         let site = &node.directory().own().site;
@@ -202,7 +202,7 @@ impl<RT: AsyncRuntime> IslandsApi for IslandsService<RT> {
 fn last<'a>(given_back: impl Iterator<Item = &'a GivenBack>) -> Vec<&'a GivenBack> {
     let mut last: Vec<_> = given_back.collect();
     last.sort_by_key(|given| Reverse(given.at));
-    last.truncate(GIVEN_BACK_MAX);
+    last.truncate(MERGED_ISLANDS_MAX);
     last.sort_by_key(|given| given.island.epoch);
     last
 }

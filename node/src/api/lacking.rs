@@ -13,16 +13,19 @@ use crate::storage::StorageError;
 use crate::submit::{Answer, answer_to_wire};
 
 /// Error message that makes clients fail over to a node that may have the records.
-pub(super) const ASK_ANOTHER: &str =
+pub(super) const TRY_ANOTHER_NODE: &str =
     "records of the past are still on their way to this node; ask another";
 
 /// Seconds after which a retry on this node is worthwhile.
-const AGAIN_AFTER_S: &str = "10";
+const RETRY_DELAY_S: &str = "10";
 
 /// Returns `nothing`, the plain not-found message, with a note that records are missing on every
 /// node. Returns `None` if another node may have the records that this node lacks.
-pub(super) fn found_nowhere<RT: AsyncRuntime>(node: &Node<RT>, nothing: &str) -> Option<String> {
-    let (own, heard) = (node.records().lacking(), node.neighbours().lacking_records());
+pub(super) fn not_found_message<RT: AsyncRuntime>(
+    node: &Node<RT>,
+    nothing: &str,
+) -> Option<String> {
+    let (own, heard) = (node.records().lacking(), node.neighbours().missing_record_ranges());
     let others = node.directory().others();
     // Assume that a node that has not responded yet has all records.
     let others =
@@ -44,10 +47,10 @@ pub(super) fn not_found<RT: AsyncRuntime>(
     if !incomplete {
         return Status::not_found(nothing);
     }
-    if let Some(nowhere) = found_nowhere(node, nothing) {
+    if let Some(nowhere) = not_found_message(node, nothing) {
         return Status::not_found(nowhere);
     }
-    too_early(ASK_ANOTHER)
+    too_early(TRY_ANOTHER_NODE)
 }
 
 /// Builds the error for unreadable records.
@@ -72,7 +75,7 @@ pub(super) fn not_begun(nothing_done: &str, error: &StorageError) -> Response<ap
 /// Builds an `Unavailable` error with a retry delay.
 pub(super) fn too_early(why: &str) -> Status {
     let mut status = Status::unavailable(why);
-    ask_later(status.metadata_mut());
+    add_retry_delay(status.metadata_mut());
     status
 }
 
@@ -80,13 +83,13 @@ pub(super) fn too_early(why: &str) -> Status {
 pub(super) fn not_yet(why: &str) -> Response<api::Answer> {
     // Omit the leader hint, since the leader may lack the same records.
     let mut answer = Response::new(answer_to_wire(Answer::unavailable(why, None)));
-    ask_later(answer.metadata_mut());
+    add_retry_delay(answer.metadata_mut());
     answer
 }
 
 /// Adds a retry delay to response metadata. Clients give up early if every node sends one.
-fn ask_later(metadata: &mut MetadataMap) {
-    metadata.insert(proto::RETRY_AFTER, MetadataValue::from_static(AGAIN_AFTER_S));
+fn add_retry_delay(metadata: &mut MetadataMap) {
+    metadata.insert(proto::RETRY_AFTER, MetadataValue::from_static(RETRY_DELAY_S));
 }
 
 /// Returns whether another node may have records that this node lacks, given each node's missing

@@ -19,28 +19,28 @@ use proto::api::v1::{Answer, answer};
 use proto::stored::v1 as stored;
 use tonic::Response;
 
-use super::intake::refused_for;
+use super::intake::rejection_response;
 use crate::replica::{State, Watch};
 
 /// How long to wait for the ingress's report. After that the request succeeds, since the phone may
 /// still ring. Clients fail over to another node after one second.
-const TOLD_WITHIN: Duration = Duration::from_millis(900);
+const INGRESS_REPORT_TIMEOUT: Duration = Duration::from_millis(900);
 /// The feature level from which ingresses report the outcome.
-const SINCE: u32 = 4;
+const REPORT_FEATURE_LEVEL: u32 = 4;
 
 /// A pending request to listen by phone.
-pub(super) struct Listening {
+pub(super) struct PendingMonitorRequest {
     contact: String,
     phone: stored::Phone,
     watch: Watch,
 }
 
-impl Listening {
+impl PendingMonitorRequest {
     /// Starts watching for the outcome; call this before submitting the command. Returns `None` if
     /// no ingress would report one.
     pub fn new(state: &State, contact: &str, phone: Option<&stored::Phone>) -> Option<Self> {
         let (version, watch) = state.watch(acd::Centre::version);
-        let phone = phone.filter(|_| version >= SINCE)?.clone();
+        let phone = phone.filter(|_| version >= REPORT_FEATURE_LEVEL)?.clone();
         Some(Self { contact: contact.to_owned(), phone, watch })
     }
 
@@ -50,10 +50,10 @@ impl Listening {
         let Some(answer::Answer::Committed(committed)) = &answer.get_ref().answer else {
             return answer;
         };
-        let told = RT::timeout(TOLD_WITHIN, self.told(committed.index)).await;
+        let told = RT::timeout(INGRESS_REPORT_TIMEOUT, self.told(committed.index)).await;
         let silent = |why| {
             let phone = self.phone.name.clone();
-            refused_for(&Rejection::PhoneSilent { phone, why })
+            rejection_response(&Rejection::PhoneSilent { phone, why })
         };
         match told {
             Ok(Some(ListenerPhone::Busy)) => silent("it is in a call"),

@@ -77,11 +77,11 @@ pub use backups::BackupsService;
 pub use contract::{Contract, contract};
 pub use erasing::RECORDS_MISSING;
 pub use permissions::{Rule, rule};
-pub use program_keys::ProgramKeys;
+pub use program_keys::ApiKeys;
 pub use reads::{
-    ReadsService, Viewer, hand_over_traces, objects_to_wire, preview_to_wire, rules_to_wire,
+    ReadsService, Viewer, objects_to_wire, preview_to_wire, rules_to_wire, submit_read_audits,
 };
-pub use screens::keep_screens;
+pub use screens::store_dashboard_snapshots;
 pub use work::SESSION;
 
 use self::administration::AdministrationService;
@@ -98,7 +98,7 @@ use self::seat::SeatService;
 use self::sign_in::SignInService;
 use self::watches::WatchesService;
 use self::work::WorkService;
-use crate::identity::Keeper;
+use crate::identity::SecretStore;
 use crate::island::{Beside, Islands};
 use crate::node::Node;
 use crate::rpc::Routes;
@@ -111,7 +111,7 @@ pub struct Api<RT: AsyncRuntime> {
     pub node: Node<RT>,
     pub records: Arc<RecordStore>,
     pub streams: Streams<RT>,
-    pub keeper: Arc<dyn Keeper>,
+    pub keeper: Arc<dyn SecretStore>,
     pub sessions: Sessions<RT>,
     /// `None` if the node does not support island mode.
     pub islands: Option<Islands<RT>>,

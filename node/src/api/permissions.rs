@@ -31,7 +31,7 @@ pub enum Rule {
 
 /// How a method treats callers scoped to certain teams, queues and sites ([`acd::scope`]).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Limit {
+enum ScopePolicy {
     /// Scope is irrelevant: the method concerns only the caller's own data, or no contacts or
     /// agents.
     Own,
@@ -43,171 +43,188 @@ enum Limit {
     Whole,
 }
 
-const FRONT_ENDS: Rule = Rule::AnyOf(&[Ingress, Gateway]);
+const INGRESSES: Rule = Rule::AnyOf(&[Ingress, Gateway]);
 /// Gateways start and end island mode for their site; operators and admins can also do so.
-const ISLANDERS: Rule = Rule::AnyOf(&[Ingress, Gateway, Operator, Admin]);
+const ISLAND_CONTROLLERS: Rule = Rule::AnyOf(&[Ingress, Gateway, Operator, Admin]);
 const DESKTOPS: Rule = Rule::AnyOf(&[Agent, Gateway]);
 /// Roles that may read everything except the audit log.
-pub(super) const READING: &[Role] = &[Viewer, Supervisor, Operator, Admin, Gateway];
-const READERS: Rule = Rule::AnyOf(READING);
+pub(super) const READER_ROLES: &[Role] = &[Viewer, Supervisor, Operator, Admin, Gateway];
+const READERS: Rule = Rule::AnyOf(READER_ROLES);
 /// Roles that may read statistics and agent availability, including publicly visible wallboards.
-pub(super) const COUNTING: &[Role] = &[Viewer, Supervisor, Operator, Admin, Gateway, Wallboard];
-const COUNTERS: Rule = Rule::AnyOf(COUNTING);
+pub(super) const STATS_READER_ROLES: &[Role] =
+    &[Viewer, Supervisor, Operator, Admin, Gateway, Wallboard];
+const STATS_READERS: Rule = Rule::AnyOf(STATS_READER_ROLES);
 /// Roles that may read the audit log. Gateways are excluded.
-pub(super) const AUDITING: &[Role] = &[Viewer, Supervisor, Operator, Admin];
-const AUDITORS: Rule = Rule::AnyOf(AUDITING);
+pub(super) const AUDITOR_ROLES: &[Role] = &[Viewer, Supervisor, Operator, Admin];
+const AUDITORS: Rule = Rule::AnyOf(AUDITOR_ROLES);
 const SUPERVISORS: Rule = Rule::AnyOf(&[Supervisor]);
 
-const RULES: &[(&str, Rule, Limit)] = &[
-    ("/grpc.health.v1.Health/Check", Rule::Anybody, Limit::Own),
-    ("/grpc.health.v1.Health/List", Rule::Anybody, Limit::Own),
-    ("/grpc.health.v1.Health/Watch", Rule::Anybody, Limit::Own),
-    ("/grpc.reflection.v1.ServerReflection/ServerReflectionInfo", Rule::Anybody, Limit::Own),
+const ACCESS_RULES: &[(&str, Rule, ScopePolicy)] = &[
+    ("/grpc.health.v1.Health/Check", Rule::Anybody, ScopePolicy::Own),
+    ("/grpc.health.v1.Health/List", Rule::Anybody, ScopePolicy::Own),
+    ("/grpc.health.v1.Health/Watch", Rule::Anybody, ScopePolicy::Own),
+    ("/grpc.reflection.v1.ServerReflection/ServerReflectionInfo", Rule::Anybody, ScopePolicy::Own),
     (
         "/quorumcall.api.v1.Administration/Configure",
         Rule::AnyOf(&[Supervisor, Operator, Admin]),
-        Limit::Commands,
+        ScopePolicy::Commands,
     ),
     (
         "/quorumcall.api.v1.Administration/SteerSite",
         Rule::AnyOf(&[Operator, Admin]),
-        Limit::Commands,
+        ScopePolicy::Commands,
     ),
-    ("/quorumcall.api.v1.Administration/SteerAgent", SUPERVISORS, Limit::Commands),
-    ("/quorumcall.api.v1.Administration/SteerContact", SUPERVISORS, Limit::Commands),
-    ("/quorumcall.api.v1.Administration/PlayRecording", Rule::AnyOf(&[Listener]), Limit::Within),
-    ("/quorumcall.api.v1.Administration/EraseCustomer", Rule::AnyOf(&[Admin]), Limit::Whole),
-    ("/quorumcall.api.v1.Administration/SteerIdentity", Rule::AnyOf(&[Admin]), Limit::Commands),
+    ("/quorumcall.api.v1.Administration/SteerAgent", SUPERVISORS, ScopePolicy::Commands),
+    ("/quorumcall.api.v1.Administration/SteerContact", SUPERVISORS, ScopePolicy::Commands),
+    (
+        "/quorumcall.api.v1.Administration/PlayRecording",
+        Rule::AnyOf(&[Listener]),
+        ScopePolicy::Within,
+    ),
+    ("/quorumcall.api.v1.Administration/EraseCustomer", Rule::AnyOf(&[Admin]), ScopePolicy::Whole),
+    (
+        "/quorumcall.api.v1.Administration/SteerIdentity",
+        Rule::AnyOf(&[Admin]),
+        ScopePolicy::Commands,
+    ),
     (
         "/quorumcall.api.v1.Administration/TransferLeader",
         Rule::AnyOf(&[Operator, Admin]),
-        Limit::Whole,
+        ScopePolicy::Whole,
     ),
-    ("/quorumcall.api.v1.Administration/FinalizeUpgrade", Rule::AnyOf(&[Admin]), Limit::Whole),
+    (
+        "/quorumcall.api.v1.Administration/FinalizeUpgrade",
+        Rule::AnyOf(&[Admin]),
+        ScopePolicy::Whole,
+    ),
     (
         "/quorumcall.api.v1.Administration/AdvanceTime",
         Rule::AnyOf(&[Operator, Gateway]),
-        Limit::Whole,
+        ScopePolicy::Whole,
     ),
-    ("/quorumcall.api.v1.Backups/Save", Rule::AnyOf(&[Admin]), Limit::Whole),
+    ("/quorumcall.api.v1.Backups/Save", Rule::AnyOf(&[Admin]), ScopePolicy::Whole),
     (
         "/quorumcall.api.v1.Administration/SteerDrill",
         Rule::AnyOf(&[Operator, Admin]),
-        Limit::Commands,
+        ScopePolicy::Commands,
     ),
-    ("/quorumcall.api.v1.Boards/Follow", READERS, Limit::Within),
+    ("/quorumcall.api.v1.Boards/Follow", READERS, ScopePolicy::Within),
     (
         "/quorumcall.api.v1.Administration/SteerDuty",
         Rule::AnyOf(&[Supervisor, Operator, Admin]),
-        Limit::Commands,
+        ScopePolicy::Commands,
     ),
     // The state machine checks each command's role.
-    ("/quorumcall.api.v1.Commands/Submit", Rule::Anybody, Limit::Commands),
-    ("/quorumcall.api.v1.Contacts/Enqueue", FRONT_ENDS, Limit::Commands),
-    ("/quorumcall.api.v1.Contacts/HangUp", FRONT_ENDS, Limit::Commands),
-    ("/quorumcall.api.v1.Contacts/Bridged", FRONT_ENDS, Limit::Commands),
-    ("/quorumcall.api.v1.Contacts/BridgeFailed", FRONT_ENDS, Limit::Commands),
-    ("/quorumcall.api.v1.Contacts/BridgeFailedBecause", FRONT_ENDS, Limit::Commands),
-    ("/quorumcall.api.v1.Contacts/RequestCallback", FRONT_ENDS, Limit::Commands),
-    ("/quorumcall.api.v1.Contacts/WithdrawCallback", FRONT_ENDS, Limit::Commands),
-    ("/quorumcall.api.v1.Contacts/SetRecording", FRONT_ENDS, Limit::Commands),
-    ("/quorumcall.api.v1.Contacts/RecordCsat", FRONT_ENDS, Limit::Commands),
-    ("/quorumcall.api.v1.Desktop/Session", DESKTOPS, Limit::Own),
-    ("/quorumcall.api.v1.GatewayCertificates/Renew", Rule::AnyOf(&[Gateway]), Limit::Own),
+    ("/quorumcall.api.v1.Commands/Submit", Rule::Anybody, ScopePolicy::Commands),
+    ("/quorumcall.api.v1.Contacts/Enqueue", INGRESSES, ScopePolicy::Commands),
+    ("/quorumcall.api.v1.Contacts/HangUp", INGRESSES, ScopePolicy::Commands),
+    ("/quorumcall.api.v1.Contacts/Bridged", INGRESSES, ScopePolicy::Commands),
+    ("/quorumcall.api.v1.Contacts/BridgeFailed", INGRESSES, ScopePolicy::Commands),
+    ("/quorumcall.api.v1.Contacts/BridgeFailedBecause", INGRESSES, ScopePolicy::Commands),
+    ("/quorumcall.api.v1.Contacts/RequestCallback", INGRESSES, ScopePolicy::Commands),
+    ("/quorumcall.api.v1.Contacts/WithdrawCallback", INGRESSES, ScopePolicy::Commands),
+    ("/quorumcall.api.v1.Contacts/SetRecording", INGRESSES, ScopePolicy::Commands),
+    ("/quorumcall.api.v1.Contacts/RecordCsat", INGRESSES, ScopePolicy::Commands),
+    ("/quorumcall.api.v1.Desktop/Session", DESKTOPS, ScopePolicy::Own),
+    ("/quorumcall.api.v1.GatewayCertificates/Renew", Rule::AnyOf(&[Gateway]), ScopePolicy::Own),
     (
         "/quorumcall.api.v1.GatewayCertificates/ReportHttps",
         Rule::AnyOf(&[Viewer, Gateway]),
-        Limit::Own,
+        ScopePolicy::Own,
     ),
-    ("/quorumcall.api.v1.History/GetScreen", COUNTERS, Limit::Within),
-    ("/quorumcall.api.v1.History/GetCurve", READERS, Limit::Within),
-    ("/quorumcall.api.v1.History/ListEvents", READERS, Limit::Within),
-    ("/quorumcall.api.v1.Identities/Issue", Rule::AnyOf(&[Admin]), Limit::Whole),
-    ("/quorumcall.api.v1.Identities/List", Rule::AnyOf(&[Operator, Admin]), Limit::Whole),
-    ("/quorumcall.api.v1.Ingress/Attach", FRONT_ENDS, Limit::Own),
-    ("/quorumcall.api.v1.Islands/GetIsland", Rule::Anybody, Limit::Own),
-    ("/quorumcall.api.v1.Islands/Begin", ISLANDERS, Limit::Commands),
-    ("/quorumcall.api.v1.Islands/End", ISLANDERS, Limit::Commands),
-    ("/quorumcall.api.v1.Joining/Join", Rule::Nameless, Limit::Own),
-    ("/quorumcall.api.v1.Reads/GetCluster", COUNTERS, Limit::Within),
-    ("/quorumcall.api.v1.Reads/ListAudit", AUDITORS, Limit::Whole),
-    ("/quorumcall.api.v1.Reads/ListQueues", COUNTERS, Limit::Within),
-    ("/quorumcall.api.v1.Reads/ListAgents", COUNTERS, Limit::Within),
-    ("/quorumcall.api.v1.Reads/GetAgent", READERS, Limit::Within),
-    ("/quorumcall.api.v1.Reads/ListContacts", READERS, Limit::Within),
-    ("/quorumcall.api.v1.Reads/GetContact", READERS, Limit::Within),
-    ("/quorumcall.api.v1.Reads/ExplainContact", READERS, Limit::Within),
-    ("/quorumcall.api.v1.Reads/GetConfiguration", READERS, Limit::Whole),
+    ("/quorumcall.api.v1.History/GetScreen", STATS_READERS, ScopePolicy::Within),
+    ("/quorumcall.api.v1.History/GetCurve", READERS, ScopePolicy::Within),
+    ("/quorumcall.api.v1.History/ListEvents", READERS, ScopePolicy::Within),
+    ("/quorumcall.api.v1.Identities/Issue", Rule::AnyOf(&[Admin]), ScopePolicy::Whole),
+    ("/quorumcall.api.v1.Identities/List", Rule::AnyOf(&[Operator, Admin]), ScopePolicy::Whole),
+    ("/quorumcall.api.v1.Ingress/Attach", INGRESSES, ScopePolicy::Own),
+    ("/quorumcall.api.v1.Islands/GetIsland", Rule::Anybody, ScopePolicy::Own),
+    ("/quorumcall.api.v1.Islands/Begin", ISLAND_CONTROLLERS, ScopePolicy::Commands),
+    ("/quorumcall.api.v1.Islands/End", ISLAND_CONTROLLERS, ScopePolicy::Commands),
+    ("/quorumcall.api.v1.Joining/Join", Rule::Nameless, ScopePolicy::Own),
+    ("/quorumcall.api.v1.Reads/GetCluster", STATS_READERS, ScopePolicy::Within),
+    ("/quorumcall.api.v1.Reads/ListAudit", AUDITORS, ScopePolicy::Whole),
+    ("/quorumcall.api.v1.Reads/ListQueues", STATS_READERS, ScopePolicy::Within),
+    ("/quorumcall.api.v1.Reads/ListAgents", STATS_READERS, ScopePolicy::Within),
+    ("/quorumcall.api.v1.Reads/GetAgent", READERS, ScopePolicy::Within),
+    ("/quorumcall.api.v1.Reads/ListContacts", READERS, ScopePolicy::Within),
+    ("/quorumcall.api.v1.Reads/GetContact", READERS, ScopePolicy::Within),
+    ("/quorumcall.api.v1.Reads/ExplainContact", READERS, ScopePolicy::Within),
+    ("/quorumcall.api.v1.Reads/GetConfiguration", READERS, ScopePolicy::Whole),
     // Agents need the reason and disposition codes.
     (
         "/quorumcall.api.v1.Reads/GetRules",
         Rule::AnyOf(&[Viewer, Supervisor, Operator, Admin, Agent, Gateway]),
-        Limit::Within,
+        ScopePolicy::Within,
     ),
-    ("/quorumcall.api.v1.Reads/GetSiteImpact", READERS, Limit::Whole),
-    ("/quorumcall.api.v1.Reads/GetOutcome", READERS, Limit::Own),
-    ("/quorumcall.api.v1.Reads/GetReport", READERS, Limit::Within),
-    ("/quorumcall.api.v1.Reads/ListRecords", READERS, Limit::Within),
-    ("/quorumcall.api.v1.Reads/ListAgentStates", READERS, Limit::Within),
+    ("/quorumcall.api.v1.Reads/GetSiteImpact", READERS, ScopePolicy::Whole),
+    ("/quorumcall.api.v1.Reads/GetOutcome", READERS, ScopePolicy::Own),
+    ("/quorumcall.api.v1.Reads/GetReport", READERS, ScopePolicy::Within),
+    ("/quorumcall.api.v1.Reads/ListRecords", READERS, ScopePolicy::Within),
+    ("/quorumcall.api.v1.Reads/ListAgentStates", READERS, ScopePolicy::Within),
     // Non-admins receive only recording references.
-    ("/quorumcall.api.v1.Reads/ListErasures", Rule::AnyOf(&[Admin, Ingress, Gateway]), Limit::Own),
+    (
+        "/quorumcall.api.v1.Reads/ListErasures",
+        Rule::AnyOf(&[Admin, Ingress, Gateway]),
+        ScopePolicy::Own,
+    ),
     (
         "/quorumcall.api.v1.Reads/ListWebhooks",
         Rule::AnyOf(&[Operator, Admin, Gateway]),
-        Limit::Whole,
+        ScopePolicy::Whole,
     ),
-    ("/quorumcall.api.v1.Reads/GetDrill", READERS, Limit::Whole),
-    ("/quorumcall.api.v1.Reads/ListDrills", READERS, Limit::Within),
+    ("/quorumcall.api.v1.Reads/GetDrill", READERS, ScopePolicy::Whole),
+    ("/quorumcall.api.v1.Reads/ListDrills", READERS, ScopePolicy::Within),
     // The state machine also authorises the previewed commands.
-    ("/quorumcall.api.v1.Reads/Preview", READERS, Limit::Within),
-    ("/quorumcall.api.v1.Seat/GetCard", Rule::AnyOf(&[Agent]), Limit::Own),
-    ("/quorumcall.api.v1.Seat/GetDay", Rule::AnyOf(&[Agent]), Limit::Own),
-    ("/quorumcall.api.v1.Seat/GetNames", Rule::AnyOf(&[Agent]), Limit::Own),
-    ("/quorumcall.api.v1.Seat/GetReturned", Rule::AnyOf(&[Agent]), Limit::Own),
-    ("/quorumcall.api.v1.Seat/ListTargets", Rule::AnyOf(&[Agent]), Limit::Own),
-    ("/quorumcall.api.v1.SignIn/WithPassword", Rule::AnyOf(&[Gateway]), Limit::Own),
-    ("/quorumcall.api.v1.SignIn/WithInvitation", Rule::AnyOf(&[Gateway]), Limit::Own),
-    ("/quorumcall.api.v1.SignIn/GetProvider", Rule::AnyOf(&[Gateway]), Limit::Own),
-    ("/quorumcall.api.v1.SignIn/WithProvider", Rule::AnyOf(&[Gateway]), Limit::Own),
-    ("/quorumcall.api.v1.SignIn/GetPerson", Rule::Anybody, Limit::Own),
-    ("/quorumcall.api.v1.SignIn/SignOut", Rule::Anybody, Limit::Own),
-    ("/quorumcall.api.v1.Watches/Watch", READERS, Limit::Within),
-    ("/quorumcall.api.v1.Work/Accept", DESKTOPS, Limit::Own),
-    ("/quorumcall.api.v1.Work/Decline", DESKTOPS, Limit::Own),
-    ("/quorumcall.api.v1.Work/Hold", DESKTOPS, Limit::Own),
-    ("/quorumcall.api.v1.Work/Retrieve", DESKTOPS, Limit::Own),
-    ("/quorumcall.api.v1.Work/End", DESKTOPS, Limit::Own),
-    ("/quorumcall.api.v1.Work/Complete", DESKTOPS, Limit::Own),
-    ("/quorumcall.api.v1.Work/SetDisposition", DESKTOPS, Limit::Own),
-    ("/quorumcall.api.v1.Work/Transfer", DESKTOPS, Limit::Own),
-    ("/quorumcall.api.v1.Work/Consult", DESKTOPS, Limit::Own),
-    ("/quorumcall.api.v1.Work/Conference", DESKTOPS, Limit::Own),
-    ("/quorumcall.api.v1.Work/Mute", DESKTOPS, Limit::Own),
-    ("/quorumcall.api.v1.Work/Record", DESKTOPS, Limit::Own),
-    ("/quorumcall.api.v1.Work/SetNotes", DESKTOPS, Limit::Own),
-    ("/quorumcall.api.v1.Work/CallBackAt", DESKTOPS, Limit::Own),
-    ("/quorumcall.api.v1.Work/EndConsult", DESKTOPS, Limit::Own),
-    ("/quorumcall.peer.v1.Peer/Append", Rule::Nodes, Limit::Own),
-    ("/quorumcall.peer.v1.Peer/Vote", Rule::Nodes, Limit::Own),
-    ("/quorumcall.peer.v1.Peer/PreVote", Rule::Nodes, Limit::Own),
-    ("/quorumcall.peer.v1.Peer/TransferLeader", Rule::Nodes, Limit::Own),
-    ("/quorumcall.peer.v1.Peer/EndDrill", Rule::Nodes, Limit::Own),
-    ("/quorumcall.peer.v1.Peer/DrillService", Rule::Nodes, Limit::Own),
-    ("/quorumcall.peer.v1.Peer/InstallSnapshot", Rule::Nodes, Limit::Own),
-    ("/quorumcall.peer.v1.Peer/FetchAuthority", Rule::Nodes, Limit::Own),
-    ("/quorumcall.peer.v1.Peer/FetchRecords", Rule::Nodes, Limit::Own),
-    ("/quorumcall.peer.v1.Peer/FetchEvents", Rule::Nodes, Limit::Own),
-    ("/quorumcall.peer.v1.Peer/FetchScreens", Rule::Nodes, Limit::Own),
-    ("/quorumcall.peer.v1.Peer/Members", Rule::Nodes, Limit::Own),
-    ("/quorumcall.peer.v1.Peer/ReadIndex", Rule::Nodes, Limit::Own),
-    ("/quorumcall.peer.v1.Peer/HandOver", Rule::Nodes, Limit::Own),
-    ("/quorumcall.peer.v1.Peer/RaiseVersion", Rule::Nodes, Limit::Own),
-    ("/quorumcall.peer.v1.Peer/Probe", Rule::Nodes, Limit::Own),
-    ("/quorumcall.peer.v1.Peer/Renew", Rule::Nodes, Limit::Own),
+    ("/quorumcall.api.v1.Reads/Preview", READERS, ScopePolicy::Within),
+    ("/quorumcall.api.v1.Seat/GetCard", Rule::AnyOf(&[Agent]), ScopePolicy::Own),
+    ("/quorumcall.api.v1.Seat/GetDay", Rule::AnyOf(&[Agent]), ScopePolicy::Own),
+    ("/quorumcall.api.v1.Seat/GetNames", Rule::AnyOf(&[Agent]), ScopePolicy::Own),
+    ("/quorumcall.api.v1.Seat/GetReturned", Rule::AnyOf(&[Agent]), ScopePolicy::Own),
+    ("/quorumcall.api.v1.Seat/ListTargets", Rule::AnyOf(&[Agent]), ScopePolicy::Own),
+    ("/quorumcall.api.v1.SignIn/WithPassword", Rule::AnyOf(&[Gateway]), ScopePolicy::Own),
+    ("/quorumcall.api.v1.SignIn/WithInvitation", Rule::AnyOf(&[Gateway]), ScopePolicy::Own),
+    ("/quorumcall.api.v1.SignIn/GetProvider", Rule::AnyOf(&[Gateway]), ScopePolicy::Own),
+    ("/quorumcall.api.v1.SignIn/WithProvider", Rule::AnyOf(&[Gateway]), ScopePolicy::Own),
+    ("/quorumcall.api.v1.SignIn/GetPerson", Rule::Anybody, ScopePolicy::Own),
+    ("/quorumcall.api.v1.SignIn/SignOut", Rule::Anybody, ScopePolicy::Own),
+    ("/quorumcall.api.v1.Watches/Watch", READERS, ScopePolicy::Within),
+    ("/quorumcall.api.v1.Work/Accept", DESKTOPS, ScopePolicy::Own),
+    ("/quorumcall.api.v1.Work/Decline", DESKTOPS, ScopePolicy::Own),
+    ("/quorumcall.api.v1.Work/Hold", DESKTOPS, ScopePolicy::Own),
+    ("/quorumcall.api.v1.Work/Retrieve", DESKTOPS, ScopePolicy::Own),
+    ("/quorumcall.api.v1.Work/End", DESKTOPS, ScopePolicy::Own),
+    ("/quorumcall.api.v1.Work/Complete", DESKTOPS, ScopePolicy::Own),
+    ("/quorumcall.api.v1.Work/SetDisposition", DESKTOPS, ScopePolicy::Own),
+    ("/quorumcall.api.v1.Work/Transfer", DESKTOPS, ScopePolicy::Own),
+    ("/quorumcall.api.v1.Work/Consult", DESKTOPS, ScopePolicy::Own),
+    ("/quorumcall.api.v1.Work/Conference", DESKTOPS, ScopePolicy::Own),
+    ("/quorumcall.api.v1.Work/Mute", DESKTOPS, ScopePolicy::Own),
+    ("/quorumcall.api.v1.Work/Record", DESKTOPS, ScopePolicy::Own),
+    ("/quorumcall.api.v1.Work/SetNotes", DESKTOPS, ScopePolicy::Own),
+    ("/quorumcall.api.v1.Work/CallBackAt", DESKTOPS, ScopePolicy::Own),
+    ("/quorumcall.api.v1.Work/EndConsult", DESKTOPS, ScopePolicy::Own),
+    ("/quorumcall.peer.v1.Peer/Append", Rule::Nodes, ScopePolicy::Own),
+    ("/quorumcall.peer.v1.Peer/Vote", Rule::Nodes, ScopePolicy::Own),
+    ("/quorumcall.peer.v1.Peer/PreVote", Rule::Nodes, ScopePolicy::Own),
+    ("/quorumcall.peer.v1.Peer/TransferLeader", Rule::Nodes, ScopePolicy::Own),
+    ("/quorumcall.peer.v1.Peer/EndDrill", Rule::Nodes, ScopePolicy::Own),
+    ("/quorumcall.peer.v1.Peer/DrillService", Rule::Nodes, ScopePolicy::Own),
+    ("/quorumcall.peer.v1.Peer/InstallSnapshot", Rule::Nodes, ScopePolicy::Own),
+    ("/quorumcall.peer.v1.Peer/FetchAuthority", Rule::Nodes, ScopePolicy::Own),
+    ("/quorumcall.peer.v1.Peer/FetchRecords", Rule::Nodes, ScopePolicy::Own),
+    ("/quorumcall.peer.v1.Peer/FetchEvents", Rule::Nodes, ScopePolicy::Own),
+    ("/quorumcall.peer.v1.Peer/FetchScreens", Rule::Nodes, ScopePolicy::Own),
+    ("/quorumcall.peer.v1.Peer/Members", Rule::Nodes, ScopePolicy::Own),
+    ("/quorumcall.peer.v1.Peer/ReadIndex", Rule::Nodes, ScopePolicy::Own),
+    ("/quorumcall.peer.v1.Peer/HandOver", Rule::Nodes, ScopePolicy::Own),
+    ("/quorumcall.peer.v1.Peer/RaiseVersion", Rule::Nodes, ScopePolicy::Own),
+    ("/quorumcall.peer.v1.Peer/Probe", Rule::Nodes, ScopePolicy::Own),
+    ("/quorumcall.peer.v1.Peer/Renew", Rule::Nodes, ScopePolicy::Own),
 ];
 
-fn rules(path: &str) -> Option<(Rule, Limit)> {
-    RULES.iter().find(|(known, ..)| *known == path).map(|(_, rule, limit)| (*rule, *limit))
+fn rules(path: &str) -> Option<(Rule, ScopePolicy)> {
+    ACCESS_RULES.iter().find(|(known, ..)| *known == path).map(|(_, rule, limit)| (*rule, *limit))
 }
 
 /// Returns the rule for a method path, or `None` if the method does not exist.
@@ -237,7 +254,7 @@ pub(super) fn is_administration(path: &str) -> bool {
 
 /// Returns whether a method stays available while a drill isolates the node: health checks, drill
 /// supervision and island control.
-pub(super) fn passes_a_fence(path: &str) -> bool {
+pub(super) fn is_fence_exempt(path: &str) -> bool {
     path == "/quorumcall.peer.v1.Peer/EndDrill"
         || path == "/quorumcall.peer.v1.Peer/DrillService"
         || path.starts_with("/grpc.health.v1.Health/")
@@ -245,11 +262,15 @@ pub(super) fn passes_a_fence(path: &str) -> bool {
 }
 
 /// Checks that a caller is still authorised for a stream that it opened with this method.
-pub(super) fn may_go_on(state: &State, principal: &PrincipalId, path: &str) -> Result<(), String> {
+pub(super) fn check_stream_access(
+    state: &State,
+    principal: &PrincipalId,
+    path: &str,
+) -> Result<(), String> {
     may(state.view().centre(), principal, path)
 }
 
-/// Like [`may_go_on`], but uses a state that is already locked.
+/// Like [`check_stream_access`], but uses a state that is already locked.
 pub(super) fn may(centre: &Centre, principal: &PrincipalId, path: &str) -> Result<(), String> {
     let (rule, limit) = rules(path).ok_or_else(|| format!("there is no {path} here"))?;
     check(rule, principal, || centre.roles_of(principal))?;
@@ -258,7 +279,7 @@ pub(super) fn may(centre: &Centre, principal: &PrincipalId, path: &str) -> Resul
         Rule::Nameless | Rule::Anybody | Rule::Nodes => &Role::ALL,
     };
     match limit {
-        Limit::Whole if centre.limit_of(principal, Roles::of(needed)).is_some() => {
+        ScopePolicy::Whole if centre.limit_of(principal, Roles::of(needed)).is_some() => {
             Err(format!("is of the whole centre; {principal} is limited to a part of it"))
         }
         _ => Ok(()),
@@ -347,8 +368,8 @@ mod tests {
     #[test]
     fn rules_and_methods_match_one_to_one() {
         let methods: BTreeSet<_> = contract().methods().iter().map(|m| &**m).collect();
-        let ruled: BTreeSet<_> = RULES.iter().map(|(path, ..)| *path).collect();
-        assert_eq!(ruled.len(), RULES.len(), "a method has two rules");
+        let ruled: BTreeSet<_> = ACCESS_RULES.iter().map(|(path, ..)| *path).collect();
+        assert_eq!(ruled.len(), ACCESS_RULES.len(), "a method has two rules");
         assert_eq!(ruled, methods);
         assert_eq!(rule("/quorumcall.api.v1.Contacts/Steal"), None);
     }
@@ -374,16 +395,18 @@ mod tests {
         let (principal, expected) = (petro.clone(), None);
         let roles = Roles::of(&[Viewer, Supervisor, Operator, Ingress, Listener]);
         must(ConfigCommand::PutPrincipal { principal, roles, site: None, expected }.into());
-        let before: Vec<_> =
-            RULES.iter().map(|(path, ..)| may_go_on(&state, &petro, path)).collect();
+        let before: Vec<_> = ACCESS_RULES
+            .iter()
+            .map(|(path, ..)| check_stream_access(&state, &petro, path))
+            .collect();
         let (principal, sites) = (petro.clone(), vec![SiteId::new("kyiv").unwrap()]);
         let scope = Scope { sites, ..Scope::default() };
         must(ConfigCommand::PutScope { principal, scope, expected }.into());
-        for ((path, _, limit), before) in RULES.iter().zip(before) {
-            let may = may_go_on(&state, &petro, path).is_ok();
-            assert_eq!(may, before.is_ok() && *limit != Limit::Whole, "{path}");
+        for ((path, _, limit), before) in ACCESS_RULES.iter().zip(before) {
+            let may = check_stream_access(&state, &petro, path).is_ok();
+            assert_eq!(may, before.is_ok() && *limit != ScopePolicy::Whole, "{path}");
         }
-        let erased = may_go_on(&state, &petro, "/quorumcall.api.v1.Reads/ListErasures");
+        let erased = check_stream_access(&state, &petro, "/quorumcall.api.v1.Reads/ListErasures");
         assert_eq!(erased, Ok(()), "front ends delete the recordings");
     }
 
@@ -401,9 +424,9 @@ mod tests {
         let scope = Scope { sites: vec![SiteId::new("kyiv").unwrap()], ..Scope::default() };
         let limits = vec![RoleLimit { roles, scope: scope.clone() }];
         must(now, &node, IdentityCommand::Vouch { principal, roles, limits, until }.into());
-        let seen = || scope_of(state.view().centre(), &vira, READING);
+        let seen = || scope_of(state.view().centre(), &vira, READER_ROLES);
         assert_eq!(seen(), Ok(scope));
-        let whole = may_go_on(&state, &vira, "/quorumcall.api.v1.Reads/GetConfiguration");
+        let whole = check_stream_access(&state, &vira, "/quorumcall.api.v1.Reads/GetConfiguration");
         assert!(whole.is_err_and(|why| why.ends_with("vira is limited to a part of it")));
         must(until, &node, ClusterCommand::Tick.into());
         assert!(seen().is_err_and(|why| why.contains("vira has none")));
@@ -433,7 +456,7 @@ mod tests {
         let petro = PrincipalId::new("petro").unwrap();
         let refused = |rule, roles: &[Role]| check(rule, &petro, || Roles::of(roles)).unwrap_err();
         assert_eq!(
-            refused(FRONT_ENDS, &[Viewer, Agent]),
+            refused(INGRESSES, &[Viewer, Agent]),
             "takes one of the roles ingress, gateway; petro has viewer, agent"
         );
         assert_eq!(

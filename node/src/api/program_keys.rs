@@ -20,7 +20,7 @@ use proto::stored::v1::config_command::Command;
 use ring::digest::{SHA256, digest};
 use tonic::Status;
 
-use super::access::expired_key;
+use super::access::expired_key_message;
 use super::permissions::may;
 use crate::node::Node;
 use crate::rpc::{Caller, Proof, not_done};
@@ -30,26 +30,26 @@ use crate::submit::Answer;
 
 /// Timeout for a quorum to confirm that a key is valid, or to record its use. Clients with five
 /// nodes fail over after 2 s, by which time this node has answered from its local state.
-const MAJORITY_WITHIN: Duration = Duration::from_millis(800);
+const QUORUM_TIMEOUT: Duration = Duration::from_millis(800);
 /// Interval between audit entries for a key in use: once per shift.
-const TELL_EVERY: Duration = Duration::from_secs(12 * 3_600);
+const KEY_AUDIT_INTERVAL: Duration = Duration::from_secs(12 * 3_600);
 /// Retry interval after a failed audit write.
-const TELL_AGAIN: Duration = Duration::from_secs(60);
+const AUDIT_RETRY_DELAY: Duration = Duration::from_secs(60);
 /// Read-only services, which remain available without a quorum.
-const READS: [&str; 2] = ["/quorumcall.api.v1.Reads/", "/quorumcall.api.v1.History/"];
+const READ_ONLY_SERVICES: [&str; 2] = ["/quorumcall.api.v1.Reads/", "/quorumcall.api.v1.History/"];
 /// Additional methods that accept API keys.
-const ALSO: [&str; 2] =
+const EXTRA_API_KEY_METHODS: [&str; 2] =
     ["/quorumcall.api.v1.Watches/Watch", "/quorumcall.api.v1.Administration/Configure"];
 
 /// Returns whether a method accepts this kind of secret.
 ///
 /// Session secrets are accepted everywhere, subject to the user's roles. API keys may only read,
 /// submit contacts, watch and [register webhooks](is_for_programs).
-pub(super) fn takes_secret(secret: &[u8], path: &str) -> bool {
+pub(super) fn accepts_secret(secret: &[u8], path: &str) -> bool {
     is_secret(secret)
-        || only_reads(path)
+        || is_read_only(path)
         || path.starts_with("/quorumcall.api.v1.Contacts/")
-        || ALSO.contains(&path)
+        || EXTRA_API_KEY_METHODS.contains(&path)
 }
 
 /// Returns whether an admin's API key may submit this configuration command.
@@ -57,18 +57,18 @@ pub(super) fn is_for_programs(command: &stored::ConfigCommand) -> bool {
     matches!(command.command, Some(Command::PutWebhook(_) | Command::DeleteWebhook(_)))
 }
 
-fn only_reads(path: &str) -> bool {
-    READS.iter().any(|service| path.starts_with(service))
+fn is_read_only(path: &str) -> bool {
+    READ_ONLY_SERVICES.iter().any(|service| path.starts_with(service))
 }
 
-pub struct ProgramKeys<RT: AsyncRuntime> {
+pub struct ApiKeys<RT: AsyncRuntime> {
     node: Node<RT>,
     wall: Arc<dyn WallClock>,
     /// The keys used on this node, and when each is next due to be audited.
     told: Mutex<BTreeMap<PublicKey, RT::Instant>>,
 }
 
-impl<RT: AsyncRuntime> ProgramKeys<RT> {
+impl<RT: AsyncRuntime> ApiKeys<RT> {
     pub fn new(node: Node<RT>, wall: Arc<dyn WallClock>) -> Self {
         Self { node, wall, told: Mutex::default() }
     }
@@ -80,11 +80,11 @@ impl<RT: AsyncRuntime> ProgramKeys<RT> {
         let key = PublicKey::of_program(hash);
         // Catch up first, because the key may have just been revoked.
         let is_current =
-            RT::timeout(MAJORITY_WITHIN, self.node.catch_up()).await.is_ok_and(|view| view.is_ok());
+            RT::timeout(QUORUM_TIMEOUT, self.node.catch_up()).await.is_ok_and(|view| view.is_ok());
         let found = {
             let view = self.node.state().view();
             let now = view.centre().now().max(LogTime(self.wall.now_ms()));
-            if is_current && let Some(why) = expired_key(view.centre(), &key, now) {
+            if is_current && let Some(why) = expired_key_message(view.centre(), &key, now) {
                 return Err(Status::unauthenticated(why));
             }
             let found = view.centre().admitted_by(&key, now);
@@ -95,10 +95,10 @@ impl<RT: AsyncRuntime> ProgramKeys<RT> {
         };
         match found {
             // Without a quorum, reads fall back to the local state, as they do for users.
-            Some((principal, name, may_call)) if is_current || only_reads(path) => {
+            Some((principal, name, may_call)) if is_current || is_read_only(path) => {
                 // A denied call does not count as use of the key.
                 if is_current && may_call {
-                    self.tell(&key, &principal, &name).await;
+                    self.audit_key_use(&key, &principal, &name).await;
                 }
                 Ok(Caller::new(principal, Proof::Key(key)))
             }
@@ -115,7 +115,7 @@ impl<RT: AsyncRuntime> ProgramKeys<RT> {
     }
 
     /// Records the use of a key in the audit log, unless it was recorded recently.
-    async fn tell(&self, key: &PublicKey, principal: &PrincipalId, name: &Label) {
+    async fn audit_key_use(&self, key: &PublicKey, principal: &PrincipalId, name: &Label) {
         let now = RT::Instant::now();
         {
             let mut told = self.told();
@@ -124,7 +124,7 @@ impl<RT: AsyncRuntime> ProgramKeys<RT> {
             }
             told.retain(|_, again| now < *again);
             // Set this before the attempt, because the call may be cancelled.
-            told.insert(key.clone(), now + TELL_AGAIN);
+            told.insert(key.clone(), now + AUDIT_RETRY_DELAY);
         }
         // The longest names leave no room for the prefix.
         let way = Label::new(&format!("key {name}")).unwrap_or_else(|_| name.clone());
@@ -139,9 +139,9 @@ impl<RT: AsyncRuntime> ProgramKeys<RT> {
         if !is_permitted {
             return;
         }
-        let answer = RT::timeout(MAJORITY_WITHIN, self.node.router().call(&signs_in)).await;
+        let answer = RT::timeout(QUORUM_TIMEOUT, self.node.router().call(&signs_in)).await;
         if matches!(answer, Ok(Answer::Committed { .. })) {
-            self.told().insert(key.clone(), now + TELL_EVERY);
+            self.told().insert(key.clone(), now + KEY_AUDIT_INTERVAL);
         } else {
             tracing::warn!(%principal, key = %name, "a program came in, and the audit trail could not be told");
         }
@@ -159,12 +159,12 @@ mod tests {
 
     #[test]
     fn session_secrets_are_accepted_by_all_methods() {
-        assert!(contract().methods().iter().all(|method| takes_secret(b"qs_x", method)));
+        assert!(contract().methods().iter().all(|method| accepts_secret(b"qs_x", method)));
     }
 
     #[test]
     fn api_keys_only_read_enqueue_watch_and_configure() {
-        let taken = contract().methods().iter().filter(|method| takes_secret(b"qc_x", method));
+        let taken = contract().methods().iter().filter(|method| accepts_secret(b"qc_x", method));
         let (administration, taken): (Vec<_>, Vec<_>) =
             taken.partition(|method| method.contains(".Administration/"));
         assert_eq!(administration, ["/quorumcall.api.v1.Administration/Configure"]);

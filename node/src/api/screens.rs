@@ -19,16 +19,19 @@ use crate::storage::records::RecordStore;
 use crate::storage::screens::KeptScreen;
 
 /// Interval between dashboard snapshots.
-const KEEP_EVERY: Duration = Duration::from_secs(10);
+const SNAPSHOT_INTERVAL: Duration = Duration::from_secs(10);
 /// Interval until the first snapshot after startup, kept short to capture the initial state.
-const KEEP_FIRST: Duration = Duration::from_secs(1);
+const FIRST_SNAPSHOT_DELAY: Duration = Duration::from_secs(1);
 
 /// Stores dashboard snapshots until the future is dropped.
-pub async fn keep_screens<RT: AsyncRuntime>(node: Node<RT>, records: Arc<RecordStore>) {
+pub async fn store_dashboard_snapshots<RT: AsyncRuntime>(
+    node: Node<RT>,
+    records: Arc<RecordStore>,
+) {
     let reads = ReadsService::new(node, records);
     // Wait for log replay to finish; snapshots for that period were stored before the restart.
     reads.node().streams().begun().await;
-    let mut every = KEEP_FIRST;
+    let mut every = FIRST_SNAPSHOT_DELAY;
     let mut next = RT::Instant::now() + every;
     loop {
         RT::sleep_until(next).await;
@@ -36,7 +39,7 @@ pub async fn keep_screens<RT: AsyncRuntime>(node: Node<RT>, records: Arc<RecordS
         let begun = RT::Instant::now().max(next);
         match look(&reads).await {
             Ok(Some(screen)) => {
-                every = KEEP_EVERY;
+                every = SNAPSHOT_INTERVAL;
                 keep(&reads, screen).await;
             }
             // Do not store a stale view.
@@ -50,7 +53,7 @@ pub async fn keep_screens<RT: AsyncRuntime>(node: Node<RT>, records: Arc<RecordS
 /// Returns the current dashboard snapshot, or `None` if this node's view is stale.
 async fn look<RT: AsyncRuntime>(reads: &ReadsService<RT>) -> Result<Option<api::Screen>, Status> {
     let looked = reads.look(
-        Viewer::Unlimited,
+        Viewer::Unscoped,
         false,
         |centre, _| Ok(cluster::in_state(centre)),
         |board, scope, in_state| {

@@ -17,12 +17,12 @@ use acd::roles::Role;
 use acd::scope::Scope;
 use acd::text::Attributes;
 
-use super::permissions::{AUDITING, scope_of};
+use super::permissions::{AUDITOR_ROLES, scope_of};
 use crate::replica::State;
 use crate::storage::records::RecordStore;
 
 /// Maximum number of cached scope decisions for contacts.
-const KNOWN_MAX: usize = 10_000;
+const CACHED_DECISIONS_MAX: usize = 10_000;
 
 /// Returns whether the queue with this id is in scope.
 pub(super) fn has_queue(scope: &Scope, id: &str) -> bool {
@@ -30,14 +30,14 @@ pub(super) fn has_queue(scope: &Scope, id: &str) -> bool {
 }
 
 /// The part of the centre that a principal may see.
-pub(super) struct Sight {
+pub(super) struct VisibleScope {
     scope: Scope,
     /// Whether the principal may see the audit log.
     audits: bool,
     state: State,
 }
 
-impl Sight {
+impl VisibleScope {
     pub fn new(scope: &Scope, state: &State) -> Self {
         Self { scope: scope.clone(), audits: scope.is_everything(), state: state.clone() }
     }
@@ -51,7 +51,7 @@ impl Sight {
     ) -> Result<Self, String> {
         let view = state.view();
         let scope = scope_of(view.centre(), principal, needed)?;
-        let auditor = scope_of(view.centre(), principal, AUDITING);
+        let auditor = scope_of(view.centre(), principal, AUDITOR_ROLES);
         let audits = match view.centre().version() {
             // Keep the behaviour of the releases at these feature levels.
             ..4 => scope.is_everything(),
@@ -71,11 +71,11 @@ impl Sight {
     }
 
     /// Returns whether a contact record is in scope.
-    pub fn has_record(&self, record: &ContactRecord) -> bool {
+    pub fn is_record_visible(&self, record: &ContactRecord) -> bool {
         self.scope.is_everything()
             || record.queues().into_iter().any(|queue| self.scope.has_queue(queue))
             || record.sites().into_iter().any(|site| self.scope.has_site(site))
-            || leads_one(&self.scope, self.state.view().centre(), record.agents().into_iter())
+            || supervises_any(&self.scope, self.state.view().centre(), record.agents().into_iter())
     }
 
     /// Redacts an in-scope record for the caller. A consultation names the customer it is about,
@@ -92,7 +92,7 @@ impl Sight {
     /// outside any limited scope.
     pub fn leads(&self, agent: &AgentId) -> bool {
         self.scope.is_everything()
-            || leads_one(&self.scope, self.state.view().centre(), [agent].into_iter())
+            || supervises_any(&self.scope, self.state.view().centre(), [agent].into_iter())
     }
 
     /// Returns whether an agent is in scope. Deleted agents are outside any limited scope.
@@ -116,10 +116,10 @@ pub(super) fn has_live(scope: &Scope, centre: &Centre, contact: &Contact) -> boo
         || way.queues().any(|queue| scope.has_queue(queue))
         || scope.has_site(centre.tables().site(contact.site).id())
         || way.sites().any(|site| scope.has_site(site))
-        || leads_one(scope, centre, way.agents())
+        || supervises_any(scope, centre, way.agents())
 }
 
-fn leads_one<'a>(
+fn supervises_any<'a>(
     scope: &Scope,
     centre: &Centre,
     mut agents: impl Iterator<Item = &'a AgentId>,
@@ -129,7 +129,7 @@ fn leads_one<'a>(
 
 /// Filters events for a scoped caller. Reads records, so it must run on a blocking thread.
 pub(super) struct Choice {
-    sight: Sight,
+    sight: VisibleScope,
     records: Arc<RecordStore>,
     /// Caches whether each closed contact was in scope.
     known: BTreeMap<ContactId, bool>,
@@ -137,7 +137,7 @@ pub(super) struct Choice {
 }
 
 impl Choice {
-    pub fn new(sight: Sight, records: Arc<RecordStore>) -> Self {
+    pub fn new(sight: VisibleScope, records: Arc<RecordStore>) -> Self {
         Self { sight, records, known: BTreeMap::new(), looked_up: 0 }
     }
 
@@ -151,7 +151,7 @@ impl Choice {
         match event {
             Event::Audit(_) => self.sight.audits,
             _ if scope.is_everything() => true,
-            Event::Contact { contact, what } => self.has_contact(contact, what),
+            Event::Contact { contact, what } => self.check_contact_visible(contact, what),
             Event::Agent { agent, .. } => self.sight.has_agent(agent),
             Event::QueueClosed { queue, .. } | Event::QueueReopened { queue } => {
                 scope.has_queue(queue)
@@ -199,10 +199,10 @@ impl Choice {
         }
     }
 
-    fn has_contact(&mut self, contact: &ContactId, what: &ContactEvent) -> bool {
+    fn check_contact_visible(&mut self, contact: &ContactId, what: &ContactEvent) -> bool {
         if let ContactEvent::Closed(record) = what {
-            let is_within = self.sight.has_record(record);
-            self.note(contact, is_within);
+            let is_within = self.sight.is_record_visible(record);
+            self.cache_decision(contact, is_within);
             return is_within;
         }
         if let Some(is_within) = self.sight.has_live(contact) {
@@ -216,15 +216,15 @@ impl Choice {
         // Fail closed if the records cannot be read.
         let on_disk = self.records.contact(contact).unwrap_or_default();
         let is_within = recent.iter().chain(&on_disk).any(|logged| match &logged.record {
-            Record::Contact(record) => self.sight.has_record(record),
+            Record::Contact(record) => self.sight.is_record_visible(record),
             _ => false,
         });
-        self.note(contact, is_within);
+        self.cache_decision(contact, is_within);
         is_within
     }
 
-    fn note(&mut self, contact: &ContactId, is_within: bool) {
-        if self.known.len() >= KNOWN_MAX {
+    fn cache_decision(&mut self, contact: &ContactId, is_within: bool) {
+        if self.known.len() >= CACHED_DECISIONS_MAX {
             self.known.clear();
         }
         self.known.insert(contact.clone(), is_within);
@@ -253,7 +253,7 @@ mod tests {
         let (records, state) = (Arc::new(records), State::alone(10));
         let limited = Scope { queues: vec![asked.queue.clone()], ..Scope::default() };
         for (scope, names) in [(Scope::default(), 1), (limited, 0)] {
-            let mut choice = Choice::new(Sight::new(&scope, &state), records.clone());
+            let mut choice = Choice::new(VisibleScope::new(&scope, &state), records.clone());
             assert!(choice.has(&event));
             match choice.told(&event).into_owned() {
                 Event::Contact { what: ContactEvent::Closed(told), .. } => {

@@ -25,12 +25,12 @@ use tonic::{Request, Response, Status};
 
 use super::caught_up::knows_erased;
 use super::intake::who;
-use super::permissions::READING;
-use super::reads::leave_trace;
-use super::sight::{Choice, Sight};
+use super::permissions::READER_ROLES;
+use super::reads::audit_customer_read;
+use super::sight::{Choice, VisibleScope};
 use crate::node::Node;
 use crate::replica::{Ended, State, Token, Watch};
-use crate::storage::events::{EntryEvents, EventStore, Gone, names_one};
+use crate::storage::events::{EntryEvents, EventStore, Gone, names_erased_customer};
 use crate::storage::records::{Forgotten, RecordStore};
 
 /// Target size of the events in one message, in bytes; a single event may be larger. Flushing a
@@ -38,7 +38,7 @@ use crate::storage::records::{Forgotten, RecordStore};
 const MESSAGE_BYTES: usize = 256 << 10;
 /// Interval, in log time, at which a scoped watcher with no matching events is sent the cursor.
 /// Events expire, and a watcher that resumes from an expired cursor has to start over.
-const PLACE_EVERY: Millis = Millis::seconds(10);
+const CURSOR_INTERVAL: Millis = Millis::seconds(10);
 /// The method's path in the access table.
 const WATCH: &str = "/quorumcall.api.v1.Watches/Watch";
 /// Maximum number of kinds in a filter, including duplicates.
@@ -59,13 +59,13 @@ impl<RT: AsyncRuntime> Watches for WatchesService<RT> {
     ) -> Result<Response<Self::WatchStream>, Status> {
         let caller = who(&request)?;
         let api::WatchRequest { after, filter } = request.into_inner();
-        let kinds = Kinds::parse(&filter.unwrap_or_default().kinds)?;
-        if kinds.name_customers() {
+        let kinds = EventKindSet::parse(&filter.unwrap_or_default().kinds)?;
+        if kinds.has_customer_data() {
             knows_erased(&self.0).await?;
-            leave_trace(&self.0, &caller, None, None).await?;
+            audit_customer_read(&self.0, &caller, None, None).await?;
         }
         let state = self.0.state();
-        let begin = |watch: Watch| Telling::<RT> {
+        let begin = |watch: Watch| OpenWatch::<RT> {
             principal: caller.principal,
             told: watch.token(),
             state: state.clone(),
@@ -79,66 +79,70 @@ impl<RT: AsyncRuntime> Watches for WatchesService<RT> {
             runtime: PhantomData,
         };
         let next = match after {
-            None => Next::Begin(begin(state.watch(|_| ()).1)),
+            None => WatchStreamState::Begin(begin(state.watch(|_| ()).1)),
             Some(api::Token { epoch, index }) => {
                 let token = Token { epoch, index };
                 match state.resume::<RT>(token).await {
-                    Ok(watch) => Next::Begin(begin(watch)),
+                    Ok(watch) => WatchStreamState::Begin(begin(watch)),
                     Err(Ended::Compacted) => match state.watch_behind(token).map(begin) {
-                        Some(mut telling) => match telling.read_on().await {
-                            Ok(()) => Next::Begin(telling),
-                            Err(Ended::Compacted) => Next::Over(self.first(), Ended::Compacted),
-                            Err(why) => Next::Over(token, why),
+                        Some(mut telling) => match telling.read_from_files().await {
+                            Ok(()) => WatchStreamState::Begin(telling),
+                            Err(Ended::Compacted) => {
+                                WatchStreamState::Over(self.earliest_cursor(), Ended::Compacted)
+                            }
+                            Err(why) => WatchStreamState::Over(token, why),
                         },
-                        None => Next::Over(self.first(), Ended::Compacted),
+                        None => WatchStreamState::Over(self.earliest_cursor(), Ended::Compacted),
                     },
-                    Err(why) => Next::Over(token, why),
+                    Err(why) => WatchStreamState::Over(token, why),
                 }
             }
         };
-        Ok(Response::new(Box::pin(stream::unfold(next, Next::message))))
+        Ok(Response::new(Box::pin(stream::unfold(next, WatchStreamState::message))))
     }
 }
 
 impl<RT: AsyncRuntime> WatchesService<RT> {
     /// Returns the earliest cursor after which this node has all events.
-    fn first(&self) -> Token {
+    fn earliest_cursor(&self) -> Token {
         let now = self.0.state().watch(|_| ()).1.token();
-        let kept = self.0.events().kept_after();
+        let kept = self.0.events().contiguous_after();
         Token { index: kept.map_or(now.index, |kept| kept.min(now.index)), ..now }
     }
 }
 
-enum Next<RT> {
-    Begin(Telling<RT>),
-    Tell(Telling<RT>),
+enum WatchStreamState<RT> {
+    Begin(OpenWatch<RT>),
+    Streaming(OpenWatch<RT>),
     Over(Token, Ended),
     Nothing,
 }
 
-impl<RT: AsyncRuntime> Next<RT> {
+impl<RT: AsyncRuntime> WatchStreamState<RT> {
     async fn message(self) -> Option<(Result<api::WatchResponse, Status>, Self)> {
         match self {
             Self::Begin(telling) => {
                 let message = message(telling.told, News::Started(Started {}));
-                Some((Ok(message), Self::Tell(telling)))
+                Some((Ok(message), Self::Streaming(telling)))
             }
-            Self::Tell(mut telling) => match telling.next().await {
-                Ok(news) => Some((Ok(news), Self::Tell(telling))),
-                Err(Stop::Ended(why)) => Some((Ok(over(telling.told, why)), Self::Nothing)),
-                Err(Stop::Dismissed(why)) => {
+            Self::Streaming(mut telling) => match telling.next().await {
+                Ok(news) => Some((Ok(news), Self::Streaming(telling))),
+                Err(WatchStopReason::Ended(why)) => {
+                    Some((Ok(ended_response(telling.told, why)), Self::Nothing))
+                }
+                Err(WatchStopReason::Dismissed(why)) => {
                     let words = format!("{WATCH} {why}");
                     Some((Err(Status::permission_denied(words)), Self::Nothing))
                 }
             },
-            Self::Over(token, why) => Some((Ok(over(token, why)), Self::Nothing)),
+            Self::Over(token, why) => Some((Ok(ended_response(token, why)), Self::Nothing)),
             Self::Nothing => None,
         }
     }
 }
 
 /// Why an open watch ends.
-enum Stop {
+enum WatchStopReason {
     /// No further event can be sent.
     Ended(Ended),
     /// The watcher is no longer authorised.
@@ -146,7 +150,7 @@ enum Stop {
 }
 
 /// An open watch.
-struct Telling<RT> {
+struct OpenWatch<RT> {
     principal: PrincipalId,
     state: State,
     /// The cursor after the last entry read from the ring or from files.
@@ -155,7 +159,7 @@ struct Telling<RT> {
     records: Arc<RecordStore>,
     /// Entries read from files and not yet sent.
     read: VecDeque<Arc<EntryEvents>>,
-    kinds: Kinds,
+    kinds: EventKindSet,
     /// The last entry that was sent completely or is entirely out of the watcher's scope.
     told: Token,
     /// Log time of the last message.
@@ -165,23 +169,23 @@ struct Telling<RT> {
     runtime: PhantomData<fn() -> RT>,
 }
 
-impl<RT: AsyncRuntime> Telling<RT> {
+impl<RT: AsyncRuntime> OpenWatch<RT> {
     /// Returns the next entry, from the ring or from files.
     async fn next_entry(&mut self) -> Result<Arc<EntryEvents>, Ended> {
         loop {
             if let Some(entry) = self.read.pop_front() {
-                self.watch.go_on_after(entry.index);
+                self.watch.skip_past(entry.index);
                 return Ok(entry);
             }
             match self.watch.next().await {
-                Err(Ended::Compacted) => self.read_on().await?,
+                Err(Ended::Compacted) => self.read_from_files().await?,
                 next => return next,
             }
         }
     }
 
     /// Reads from files the events that the ring no longer holds.
-    async fn read_on(&mut self) -> Result<(), Ended> {
+    async fn read_from_files(&mut self) -> Result<(), Ended> {
         let at = self.watch.token();
         // A token from another epoch is meaningless in this one.
         self.state.watch_behind(at).ok_or(Ended::Compacted)?;
@@ -192,25 +196,25 @@ impl<RT: AsyncRuntime> Telling<RT> {
         let read = RT::spawn_blocking(move || events.after(at.index)).await;
         let read = read.map_err(|_| Ended::Closed)?.map_err(|Gone| Ended::Compacted)?;
         if read.is_empty() {
-            self.watch.go_on_after(applied);
+            self.watch.skip_past(applied);
         }
         self.read = read.into();
         Ok(())
     }
 
     /// Returns the next message, which holds at least one event or just a new cursor.
-    async fn next(&mut self) -> Result<api::WatchResponse, Stop> {
+    async fn next(&mut self) -> Result<api::WatchResponse, WatchStopReason> {
         loop {
             let (entry, from) = match self.entry.take() {
                 Some(begun) => begun,
                 None => {
-                    let entry = self.next_entry().await.map_err(Stop::Ended)?;
+                    let entry = self.next_entry().await.map_err(WatchStopReason::Ended)?;
                     let stamp = entry.stamp;
-                    match self.within(entry).await? {
+                    match self.filter_visible(entry).await? {
                         Some(entry) => (entry, 0),
                         None => {
                             self.told = self.watch.token();
-                            if stamp.since(self.heard) < PLACE_EVERY {
+                            if stamp.since(self.heard) < CURSOR_INTERVAL {
                                 continue;
                             }
                             self.heard = stamp;
@@ -238,10 +242,14 @@ impl<RT: AsyncRuntime> Telling<RT> {
     }
 
     /// Filters an entry to the events that the watcher may see. Returns `None` if none remain.
-    async fn within(&self, entry: Arc<EntryEvents>) -> Result<Option<Arc<EntryEvents>>, Stop> {
+    async fn filter_visible(
+        &self,
+        entry: Arc<EntryEvents>,
+    ) -> Result<Option<Arc<EntryEvents>>, WatchStopReason> {
         // Recheck the role: this entry may have revoked it, or it may have expired since the last
         // entry.
-        let sight = Sight::of(&self.principal, READING, &self.state).map_err(Stop::Dismissed)?;
+        let sight = VisibleScope::of(&self.principal, READER_ROLES, &self.state)
+            .map_err(WatchStopReason::Dismissed)?;
         if sight.has_all(&entry.events) {
             return Ok(Some(entry));
         }
@@ -255,7 +263,7 @@ impl<RT: AsyncRuntime> Telling<RT> {
             let events = entry.events.iter().filter_map(told).collect();
             EntryEvents::of(entry.index, entry.stamp, events)
         });
-        chosen.await.map_err(|_| Stop::Ended(Ended::Closed))
+        chosen.await.map_err(|_| WatchStopReason::Ended(Ended::Closed))
     }
 
     /// Returns the events for one message, and the offset of the next event to send or the end of
@@ -266,8 +274,8 @@ impl<RT: AsyncRuntime> Telling<RT> {
         let forgotten = LazyCell::new(|| Forgotten::by(self.state.view().centre()));
         for (at, event) in entry.events.iter().enumerate().skip(from) {
             let is_over = matches!(event, Event::Contact { what: ContactEvent::Closed(_), .. });
-            let is_told =
-                self.kinds.has(event) && !(is_over && names_one(&forgotten, entry.index, event));
+            let is_told = self.kinds.has(event)
+                && !(is_over && names_erased_customer(&forgotten, entry.index, event));
             if !is_told {
                 continue;
             }
@@ -287,7 +295,7 @@ fn message(token: Token, news: News) -> api::WatchResponse {
     api::WatchResponse { token: Some(api::Token { epoch, index }), news: Some(news) }
 }
 
-fn over(token: Token, why: Ended) -> api::WatchResponse {
+fn ended_response(token: Token, why: Ended) -> api::WatchResponse {
     let why = match why {
         Ended::Compacted => Why::Compacted,
         Ended::Behind => Why::Behind,
@@ -298,9 +306,9 @@ fn over(token: Token, why: Ended) -> api::WatchResponse {
 
 /// A set of event kinds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Kinds(u32);
+pub(super) struct EventKindSet(u32);
 
-impl Kinds {
+impl EventKindSet {
     /// Parses a filter. An empty list selects all kinds.
     pub(super) fn parse(kinds: &[i32]) -> Result<Self, Status> {
         if kinds.is_empty() {
@@ -321,7 +329,7 @@ impl Kinds {
     }
 
     /// Returns whether events of these kinds can contain customer data.
-    pub(super) fn name_customers(self) -> bool {
+    pub(super) fn has_customer_data(self) -> bool {
         self.0 & 1 << Kind::Contact as u32 != 0
     }
 

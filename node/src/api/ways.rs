@@ -18,18 +18,18 @@ use crate::storage::records::{By, LoggedRecord, Query, RecordStore};
 
 /// Maximum number of events from history chunks per response, about 300 KB. Any excess is replaced
 /// by a count.
-pub(super) const PASSED_TOLD_MAX: usize = 10_000;
+pub(super) const CHUNK_EVENTS_MAX: usize = 10_000;
 /// Number of history chunks read per page.
 const AT_ONCE: usize = 100;
 
 /// Reads history chunks from disk and from memory.
-pub(super) struct Ways<'a> {
+pub(super) struct HistoryReader<'a> {
     records: &'a RecordStore,
     /// Recent history chunks, some of which may also be on disk.
     recent: Vec<&'a LoggedRecord>,
 }
 
-impl<'a> Ways<'a> {
+impl<'a> HistoryReader<'a> {
     /// Creates a reader. `recent` holds the latest records and must be fetched before the disk is
     /// read.
     pub fn new(
@@ -67,7 +67,7 @@ impl<'a> Ways<'a> {
         let (by, to) = (By::Passages(contact.clone()), LogTime(u64::MAX));
         let mut query = Query { by, from: since, to, limit: AT_ONCE, after: None };
         loop {
-            let (page, _) = self.records.find_undamaged(&query)?;
+            let (page, _) = self.records.find_skipping_corrupt(&query)?;
             for logged in &page.records {
                 if see(logged).is_break() {
                     return Ok(());
@@ -108,12 +108,12 @@ impl<'a> Ways<'a> {
                 return ControlFlow::Break(());
             }
             *room -= moments.len();
-            whole.extend(missing(earlier.saturating_sub(told), moments));
+            whole.extend(omitted_placeholder(earlier.saturating_sub(told), moments));
             whole.extend_from_slice(moments);
             told = earlier.saturating_add(moments.len() as u32);
             ControlFlow::Continue(())
         })?;
-        whole.extend(missing(passed.moments.saturating_sub(told), way));
+        whole.extend(omitted_placeholder(passed.moments.saturating_sub(told), way));
         whole.extend_from_slice(way);
         Ok(whole)
     }
@@ -137,13 +137,13 @@ impl<'a> Ways<'a> {
 }
 
 /// Appends to a closed contact's history the later wrap-up of an agent who had transferred it.
-pub(super) fn note_wrap_up(record: &mut ContactRecord, agent: &AgentId, at: LogTime) {
+pub(super) fn append_late_wrap_up(record: &mut ContactRecord, agent: &AgentId, at: LogTime) {
     let after = at.since(record.arrived);
     record.way.push(Moment { after, what: Happened::WrappedUp(agent.clone()) });
 }
 
 /// Returns a placeholder for `count` omitted events, timed at the first event of `next`.
-fn missing(count: u32, next: &[Moment]) -> Option<Moment> {
+fn omitted_placeholder(count: u32, next: &[Moment]) -> Option<Moment> {
     let after = next.first()?.after;
     (count > 0).then_some(Moment { after, what: Happened::LeftOut(count) })
 }
@@ -187,7 +187,7 @@ mod tests {
             let store = RecordStore::open(disk, Box::new(MemoryIndex::default())).unwrap();
             store.write_segment(0..=9, on_disk.to_vec()).unwrap();
             let mut told = closed.clone();
-            Ways::new(&store, recent).complete(&mut told, &mut room).unwrap();
+            HistoryReader::new(&store, recent).complete(&mut told, &mut room).unwrap();
             assert_eq!(told.passages, None);
             told.way
         };

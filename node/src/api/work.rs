@@ -12,7 +12,7 @@ use proto::stored::v1::work_command::Command;
 use tonic::metadata::MetadataMap;
 use tonic::{Request, Response, Status};
 
-use super::intake::{Intake, caller, commands, refused, refused_for};
+use super::intake::{Intake, caller, commands, refused, rejection_response};
 
 /// Metadata key for the agent's session epoch, in decimal.
 pub const SESSION: &str = "quorumcall-session";
@@ -34,7 +34,7 @@ impl<RT: AsyncRuntime> WorkService<RT> {
         };
         if session.is_none() && !self.intake.is_gateway(&principal) {
             let why = "an agent says from which session it acts: the metadata quorumcall-session is missing";
-            return Ok(refused_for(&Rejection::SessionMissing { why }));
+            return Ok(rejection_response(&Rejection::SessionMissing { why }));
         }
         let age_ms = match event_age(request.metadata()) {
             // Only a gateway sees the phone, so an agent cannot shorten their own talk time.

@@ -7,12 +7,12 @@ use std::time::Duration;
 use acd::time::LogTime;
 
 use crate::config::NodeConfig;
-use crate::founding::Founding;
-use crate::identity::{Credentials, Keeper};
+use crate::founding::BootstrapConfig;
+use crate::identity::{Credentials, SecretStore};
 use crate::raft::{Member, NodeId};
 use crate::replica::{Halt, Observer};
 use crate::seams::{Connector, Disk, Listener, WallClock};
-use crate::ssh_login::Threshold;
+use crate::ssh_login::LocalAcceptor;
 use crate::storage::records::RecordStore;
 use crate::storage::{DiskIdentity, StorageError};
 
@@ -24,9 +24,9 @@ pub struct Deps<L> {
     /// `founding` set, these form the initial membership.
     pub members: BTreeMap<NodeId, Member>,
     /// The cluster to bootstrap. Set only on the initial members.
-    pub founding: Option<Founding>,
+    pub founding: Option<BootstrapConfig>,
     pub credentials: Credentials,
-    pub keeper: Arc<dyn Keeper>,
+    pub keeper: Arc<dyn SecretStore>,
     pub log: L,
     /// The last timestamp in the log, from which log time resumes. 0 if the log is empty.
     pub last_stamp: LogTime,
@@ -37,10 +37,10 @@ pub struct Deps<L> {
     pub connector: Arc<dyn Connector>,
     pub listener: Box<dyn Listener>,
     /// Accepts local logins, if enabled.
-    pub threshold: Option<Box<dyn Threshold>>,
+    pub threshold: Option<Box<dyn LocalAcceptor>>,
     /// Storage for this site's islands. `None` if island mode is unavailable, as on an island node
     /// itself.
-    pub islands: Option<Arc<dyn IslandFolders<L>>>,
+    pub islands: Option<Arc<dyn IslandDirs<L>>>,
     pub checkpoint_every: Duration,
     /// The highest supported feature level: [`acd::limits::CLUSTER_VERSION_MAX`], or a lower level
     /// in tests.
@@ -50,25 +50,25 @@ pub struct Deps<L> {
 }
 
 /// Manages island directories, each laid out like a node's data directory. All methods block.
-pub trait IslandFolders<L>: Send + Sync + 'static {
+pub trait IslandDirs<L>: Send + Sync + 'static {
     /// Returns the epochs of the islands that have a directory.
     fn epochs(&self) -> Result<Vec<u64>, StorageError>;
 
     /// Creates an empty staging directory, deleting any leftover one.
-    fn make(&self) -> Result<IslandFolder<L>, StorageError>;
+    fn make(&self) -> Result<IslandDir<L>, StorageError>;
 
     /// Durably renames the staging directory after its island. All files in it must be closed.
     fn keep(&self, epoch: u64) -> Result<(), StorageError>;
 
     /// Opens an island's directory.
-    fn open(&self, epoch: u64) -> Result<IslandFolder<L>, StorageError>;
+    fn open(&self, epoch: u64) -> Result<IslandDir<L>, StorageError>;
 
     /// Deletes an island's directory.
     fn delete(&self, epoch: u64) -> Result<(), StorageError>;
 }
 
 /// An open island directory.
-pub struct IslandFolder<L> {
+pub struct IslandDir<L> {
     pub disk: Arc<dyn Disk>,
     pub log: L,
     pub records: RecordStore,

@@ -6,19 +6,19 @@ use std::time::Duration;
 use openraft_rt::AsyncRuntime;
 
 use super::Assembly;
-use super::submissions::Submissions;
-use crate::founding::Founding;
-use crate::identity::KeyKept;
-use crate::leader::{Duties, Leadership, Pulse};
+use super::submissions::CommandPath;
+use crate::founding::BootstrapConfig;
+use crate::identity::CaKeyPresence;
+use crate::leader::{LeaderTasks, Leadership, Pulse};
 use crate::replica::SnapshotDue;
 
 impl<RT: AsyncRuntime> Assembly<RT> {
     /// Starts the tasks that run whenever this node is the leader.
-    pub(super) fn begin_duties(
+    pub(super) fn start_leader_tasks(
         &self,
-        submissions: &Submissions<RT>,
-        key_kept: &KeyKept,
-        founding: Option<Founding>,
+        submissions: &CommandPath<RT>,
+        key_kept: &CaKeyPresence,
+        founding: Option<BootstrapConfig>,
     ) -> Leadership<RT> {
         let timing = self.config.timing;
         let site_delays = timing.site_delays();
@@ -35,7 +35,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             rules: self.rules,
             moving: Arc::default(),
         };
-        let duties = Duties {
+        let duties = LeaderTasks {
             raft: self.raft.clone(),
             node: self.node(),
             principal: self.principal.clone(),

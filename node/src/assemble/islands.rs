@@ -12,30 +12,30 @@ use openraft::storage::RaftLogStorage;
 use openraft_rt::AsyncRuntime;
 use rand::RngExt as _;
 
-use super::deps::{Deps, IslandFolder, IslandFolders};
+use super::deps::{Deps, IslandDir, IslandDirs};
 use crate::config::NodeConfig;
-use crate::identity::{Credentials, Keeper};
-use crate::island::{Beside, Land, LandError, NewIsland};
+use crate::identity::{Credentials, SecretStore};
+use crate::island::{Beside, IslandHost, IslandHostError, NewIsland};
 use crate::node::Node;
-use crate::raft::{Member, Types, look_back};
-use crate::recovery::{FirstLog, write_snapshot};
+use crate::raft::{Member, Types, scan_log_backwards};
+use crate::recovery::{InitialLog, write_snapshot};
 use crate::seams::{Accepted, Connector, Listener, WallClock};
 use crate::storage::DiskIdentity;
 
 /// The dependencies that a node shares with its island nodes.
-pub(super) struct Ground<L> {
-    folders: Arc<dyn IslandFolders<L>>,
+pub(super) struct SharedIslandDeps<L> {
+    folders: Arc<dyn IslandDirs<L>>,
     config: NodeConfig,
     marker: DiskIdentity,
     credentials: Credentials,
-    keeper: Arc<dyn Keeper>,
+    keeper: Arc<dyn SecretStore>,
     wall: Arc<dyn WallClock>,
     connector: Arc<dyn Connector>,
     checkpoint_every: Duration,
     rules: u32,
 }
 
-impl<L> Ground<L> {
+impl<L> SharedIslandDeps<L> {
     /// Returns `None` if the node does not support island mode.
     pub(super) fn of(deps: &Deps<L>) -> Option<Self> {
         Some(Self {
@@ -61,21 +61,21 @@ impl Listener for Nobody {
     }
 }
 
-impl<RT: AsyncRuntime, L: RaftLogStorage<Types<RT>>> Land<RT> for Ground<L> {
-    fn epochs(self: Arc<Self>) -> BoxFuture<'static, Result<Vec<u64>, LandError>> {
+impl<RT: AsyncRuntime, L: RaftLogStorage<Types<RT>>> IslandHost<RT> for SharedIslandDeps<L> {
+    fn epochs(self: Arc<Self>) -> BoxFuture<'static, Result<Vec<u64>, IslandHostError>> {
         Box::pin(async move { Ok(RT::spawn_blocking(move || self.folders.epochs()).await??) })
     }
 
-    fn make(self: Arc<Self>, new: NewIsland) -> BoxFuture<'static, Result<(), LandError>> {
+    fn make(self: Arc<Self>, new: NewIsland) -> BoxFuture<'static, Result<(), IslandHostError>> {
         Box::pin(async move {
             let NewIsland { epoch, centre, at, stamp, isolated } = new;
             let ground = self.clone();
             let folder = RT::spawn_blocking(move || ground.folders.make()).await??;
-            let IslandFolder { disk, mut log, records, .. } = folder;
+            let IslandDir { disk, mut log, records, .. } = folder;
             // Use a new incarnation, or peers would mistake the island for its host node.
             let incarnation = RT::thread_rng().random();
             let marker = DiskIdentity { incarnation, ..self.marker.clone() };
-            let first = FirstLog {
+            let first = InitialLog {
                 at,
                 term: at.committed_leader_id().term + 1,
                 marker: &marker,
@@ -96,11 +96,14 @@ impl<RT: AsyncRuntime, L: RaftLogStorage<Types<RT>>> Land<RT> for Ground<L> {
         })
     }
 
-    fn open(self: Arc<Self>, beside: Beside) -> BoxFuture<'static, Result<Node<RT>, LandError>> {
+    fn open(
+        self: Arc<Self>,
+        beside: Beside,
+    ) -> BoxFuture<'static, Result<Node<RT>, IslandHostError>> {
         Box::pin(async move {
             let (ground, epoch) = (self.clone(), beside.epoch);
             let folder = RT::spawn_blocking(move || ground.folders.open(epoch)).await??;
-            let IslandFolder { disk, mut log, records, observer } = folder;
+            let IslandDir { disk, mut log, records, observer } = folder;
             let marker = DiskIdentity::open(&*disk)?;
             if marker.cluster != self.marker.cluster {
                 return Err("it is of another cluster".into());
@@ -108,7 +111,7 @@ impl<RT: AsyncRuntime, L: RaftLogStorage<Types<RT>>> Land<RT> for Ground<L> {
             // The island may belong to a node that previously used this disk.
             let node = acd::ids::NodeId(marker.node);
             let config = NodeConfig { node, ..self.config.clone() };
-            let last_stamp = look_back::<RT, L>(&mut log).await?.stamp;
+            let last_stamp = scan_log_backwards::<RT, L>(&mut log).await?.stamp;
             let own = Member {
                 address: self.config.address.clone(),
                 site: marker.site.clone(),
@@ -134,11 +137,11 @@ impl<RT: AsyncRuntime, L: RaftLogStorage<Types<RT>>> Land<RT> for Ground<L> {
                 rules: self.rules,
                 observer,
             };
-            Ok(Node::start_beside(deps, Some(beside)).await?)
+            Ok(Node::start_with_host(deps, Some(beside)).await?)
         })
     }
 
-    fn delete(self: Arc<Self>, epoch: u64) -> BoxFuture<'static, Result<(), LandError>> {
+    fn delete(self: Arc<Self>, epoch: u64) -> BoxFuture<'static, Result<(), IslandHostError>> {
         Box::pin(async move { Ok(RT::spawn_blocking(move || self.folders.delete(epoch)).await??) })
     }
 }

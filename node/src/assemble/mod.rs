@@ -31,26 +31,26 @@ use openraft::storage::RaftLogStorage;
 use openraft_rt::AsyncRuntime;
 use rand::RngExt as _;
 
-use self::islands::Ground;
+use self::islands::SharedIslandDeps;
 use self::news::{follow_drills, follow_time};
 use self::storage::Storage;
 use crate::config::{NodeConfig, Timing};
 use crate::drill::Fence;
-use crate::identity::{ClusterId, Credentials, Keeper, KeyKept};
+use crate::identity::{CaKeyPresence, ClusterId, Credentials, SecretStore};
 use crate::island::{Beside, Islands};
 use crate::log_time::LogClock;
 use crate::node::Node;
-use crate::peers::{Directory, Neighbours, Network, OwnVitals, Past, Patience, Peers};
+use crate::peers::{Directory, Network, OwnVitals, Past, Patience, PeerProbes, Peers};
 use crate::raft::{Member, NodeId, Types};
 #[cfg(any(debug_assertions, feature = "mutations"))]
-use crate::replica::WrongVoters;
+use crate::replica::VoterMutation;
 use crate::replica::{Raft, State};
 use crate::rpc::Timer;
 use crate::seams::WallClock;
 use crate::shutdown::Shutdown;
 use crate::stopwatch::stopwatch;
 
-pub use self::deps::{Deps, IslandFolder, IslandFolders, StartError};
+pub use self::deps::{Deps, IslandDir, IslandDirs, StartError};
 
 impl<RT: AsyncRuntime> Node<RT> {
     /// Starts a node from the data on its disk.
@@ -60,15 +60,15 @@ impl<RT: AsyncRuntime> Node<RT> {
     /// Returns the reason why the node cannot start, with a remedy. Nothing has been changed in
     /// that case.
     pub async fn start<L: RaftLogStorage<Types<RT>>>(deps: Deps<L>) -> Result<Self, StartError> {
-        Self::start_beside(deps, None).await
+        Self::start_with_host(deps, None).await
     }
 
     /// Starts a node. `beside` is the host node if this is an island node.
-    async fn start_beside<L: RaftLogStorage<Types<RT>>>(
+    async fn start_with_host<L: RaftLogStorage<Types<RT>>>(
         deps: Deps<L>,
         beside: Option<Beside>,
     ) -> Result<Self, StartError> {
-        let islands = Ground::of(&deps).map(|ground| {
+        let islands = SharedIslandDeps::of(&deps).map(|ground| {
             Islands::<RT>::new(Arc::new(ground), deps.config.timing.site_delays().lost)
         });
         let Deps {
@@ -118,7 +118,7 @@ impl<RT: AsyncRuntime> Node<RT> {
         let clock = LogClock::<RT>::new(wall.clone(), last_stamp);
         let storage = Storage::open::<RT>(disk, records, config.events)?;
         let own_site = beside.is_none().then(|| directory.own().site.clone());
-        let machine = storage.open_machine(
+        let machine = storage.open_state_machine(
             &config,
             rules,
             Box::new(follow_time(clock.clone(), node)),
@@ -160,7 +160,7 @@ impl<RT: AsyncRuntime> Node<RT> {
             wall,
             directory,
             peers,
-            neighbours: Neighbours::default(),
+            neighbours: PeerProbes::default(),
             vitals,
             past,
             credentials,
@@ -179,17 +179,17 @@ impl<RT: AsyncRuntime> Node<RT> {
             #[cfg(any(debug_assertions, feature = "mutations"))]
             wrong_voters,
         };
-        let submissions = assembly.take_submissions();
+        let submissions = assembly.start_command_path();
         let streams = assembly.open_streams(&submissions.router);
-        let key_kept = KeyKept::look(&*assembly.keeper);
-        let lead = assembly.begin_duties(&submissions, &key_kept, founding);
+        let key_kept = CaKeyPresence::look(&*assembly.keeper);
+        let lead = assembly.start_leader_tasks(&submissions, &key_kept, founding);
         let peer_service = assembly.peer_service(&lead, &key_kept);
         if assembly.beside.is_none() {
-            assembly.watch_over_secrets_and_peers(&key_kept);
-            assembly.complete_records(peer_service.clone());
+            assembly.start_peer_upkeep(&key_kept);
+            assembly.start_record_upkeep(peer_service.clone());
         }
         assembly.keep_events(peer_service.clone());
-        assembly.watch_fence();
+        assembly.start_fence_expiry();
         assembly.recall();
         let node = assembly.serve(
             submissions,
@@ -230,11 +230,11 @@ struct Assembly<RT: AsyncRuntime> {
     wall: Arc<dyn WallClock>,
     directory: Directory,
     peers: Peers<RT>,
-    neighbours: Neighbours,
+    neighbours: PeerProbes,
     vitals: OwnVitals,
     past: Past,
     credentials: Credentials,
-    keeper: Arc<dyn Keeper>,
+    keeper: Arc<dyn SecretStore>,
     fence: Fence,
     timer: Timer<RT>,
     checkpoint_every: Duration,
@@ -249,7 +249,7 @@ struct Assembly<RT: AsyncRuntime> {
     #[cfg(any(debug_assertions, feature = "mutations"))]
     takes_later_commits: bool,
     #[cfg(any(debug_assertions, feature = "mutations"))]
-    wrong_voters: Option<WrongVoters>,
+    wrong_voters: Option<VoterMutation>,
 }
 
 impl<RT: AsyncRuntime> Assembly<RT> {

@@ -10,21 +10,23 @@ use proto::peer::v1::peer_server::PeerServer;
 
 use super::Assembly;
 use super::storage::Storage;
-use super::submissions::Submissions;
-use super::tasks::spawn_vital;
-use crate::api::{Access, Api, BackupsService, ProgramKeys, hand_over_traces, keep_screens};
-use crate::identity::{ClusterId, KeyKept};
+use super::submissions::CommandPath;
+use super::tasks::spawn_critical;
+use crate::api::{
+    Access, Api, ApiKeys, BackupsService, store_dashboard_snapshots, submit_read_audits,
+};
+use crate::identity::{CaKeyPresence, ClusterId};
 use crate::island::{Beside, Islands};
 use crate::joining::{self, JoiningService};
 use crate::leader::Leadership;
 use crate::node::{Inner, Node};
 use crate::peer_api::{Arrivals, PeerService};
 use crate::read_index::ReadIndex;
-use crate::rpc::{Routes, RpcTally, Server, Side, UnauthenticatedCallers};
+use crate::rpc::{Routes, RpcStats, Server, Side, UnauthenticatedCallers};
 use crate::seams::Listener;
 use crate::sessions::Sessions;
-use crate::ssh_login::{SshLogin, Threshold};
-use crate::storage::reads::ReadTraces;
+use crate::ssh_login::{LocalAcceptor, SshLogin};
+use crate::storage::reads::ReadAuditOutbox;
 use crate::streams::Streams;
 use crate::submit::{self, CommandRouter, CommandsService};
 
@@ -39,7 +41,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
         let (streams, tasks) =
             Streams::<RT>::new(node, principal, self.state.clone(), submit, self.shutdown.clone());
         for (task, work) in tasks {
-            spawn_vital::<RT>(task, &self.state, &self.shutdown, work);
+            spawn_critical::<RT>(task, &self.state, &self.shutdown, work);
         }
         streams
     }
@@ -48,7 +50,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
     pub(super) fn peer_service(
         &self,
         lead: &Leadership<RT>,
-        key_kept: &KeyKept,
+        key_kept: &CaKeyPresence,
     ) -> Arc<PeerService<RT>> {
         Arc::new(PeerService {
             raft: self.raft.clone(),
@@ -77,15 +79,15 @@ impl<RT: AsyncRuntime> Assembly<RT> {
     /// Starts serving requests.
     pub(super) fn serve(
         self,
-        submissions: Submissions<RT>,
+        submissions: CommandPath<RT>,
         streams: Streams<RT>,
         lead: Leadership<RT>,
         peer_service: Arc<PeerService<RT>>,
-        key_kept: KeyKept,
-        (listener, threshold): (Box<dyn Listener>, Option<Box<dyn Threshold>>),
+        key_kept: CaKeyPresence,
+        (listener, threshold): (Box<dyn Listener>, Option<Box<dyn LocalAcceptor>>),
     ) -> Node<RT> {
         let own = self.directory.own();
-        let rpc = Arc::new(RpcTally::default());
+        let rpc = Arc::new(RpcStats::default());
         let reads = Arc::new(ReadIndex {
             raft: self.raft.clone(),
             state: self.state.clone(),
@@ -109,7 +111,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             records: self.storage.records.clone(),
             events: self.storage.events.clone(),
             screens: self.storage.screens.clone(),
-            traces: Arc::new(ReadTraces::new(self.storage.disk.clone())),
+            traces: Arc::new(ReadAuditOutbox::new(self.storage.disk.clone())),
             rpc: rpc.clone(),
             inbox: submissions.inbox,
             places: submissions.places,
@@ -125,7 +127,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             incarnation: own.incarnation,
             site: own.site.clone(),
             fence: self.fence.clone(),
-            programs: Arc::new(ProgramKeys::new(node.clone(), self.wall.clone())),
+            programs: Arc::new(ApiKeys::new(node.clone(), self.wall.clone())),
             sessions: Arc::new(Sessions::new(node.clone(), self.wall.clone())),
         };
         let side = Side {
@@ -153,10 +155,10 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             let login = SshLogin::new(node.clone(), server.clone(), credentials, wall, shutdown);
             drop(RT::spawn(login.run(threshold)));
         }
-        spawn_vital::<RT>("the server", &self.state, &self.shutdown, server.run(listener));
-        let screens = keep_screens(node.clone(), self.storage.records.clone());
+        spawn_critical::<RT>("the server", &self.state, &self.shutdown, server.run(listener));
+        let screens = store_dashboard_snapshots(node.clone(), self.storage.records.clone());
         drop(RT::spawn(self.shutdown.ends::<RT>(screens)));
-        drop(RT::spawn(self.shutdown.ends::<RT>(hand_over_traces(node.clone()))));
+        drop(RT::spawn(self.shutdown.ends::<RT>(submit_read_audits(node.clone()))));
         let clean_up = async move { streams.begin(&reads).await };
         drop(RT::spawn(self.shutdown.ends::<RT>(clean_up)));
         node

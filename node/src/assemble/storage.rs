@@ -7,10 +7,10 @@ use openraft_rt::AsyncRuntime;
 use tokio::sync::Notify;
 
 use crate::config::{EventSettings, NodeConfig};
-use crate::drill::DrillNews;
-use crate::replica::{Machine, Observer, Parts, SegmentWriter, TimeNews};
+use crate::drill::DrillTransition;
+use crate::replica::{LogTimeEvent, Machine, Observer, Parts, SegmentWriter};
 use crate::seams::Disk;
-use crate::storage::events::{EventStore, KeepEvents};
+use crate::storage::events::{EventRetention, EventStore};
 use crate::storage::records::RecordStore;
 use crate::storage::screens::ScreenStore;
 use crate::storage::{SnapshotStore, StorageError};
@@ -37,7 +37,7 @@ impl Storage {
         let records = Arc::new(records);
         let segments = SegmentWriter::start::<RT>(records.clone());
         let EventSettings { keep_hours, keep_bytes } = keep;
-        let keep = KeepEvents { time: Millis::hours(keep_hours), bytes: keep_bytes };
+        let keep = EventRetention { time: Millis::hours(keep_hours), bytes: keep_bytes };
         let events = Arc::new(EventStore::open(disk.clone(), keep));
         let screens = Arc::new(ScreenStore::open(disk.clone()));
         let snapshot_due = Arc::default();
@@ -45,12 +45,12 @@ impl Storage {
     }
 
     /// Opens the state machine from the latest snapshot.
-    pub(super) fn open_machine(
+    pub(super) fn open_state_machine(
         &self,
         config: &NodeConfig,
         rules: u32,
-        time_news: Box<dyn Fn(TimeNews) + Send + Sync>,
-        drill_news: Box<dyn Fn(DrillNews) + Send + Sync>,
+        time_news: Box<dyn Fn(LogTimeEvent) + Send + Sync>,
+        drill_news: Box<dyn Fn(DrillTransition) + Send + Sync>,
         observer: Option<Arc<dyn Observer>>,
     ) -> Result<Machine, StorageError> {
         Machine::open(Parts {

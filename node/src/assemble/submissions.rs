@@ -7,13 +7,13 @@ use openraft_rt::AsyncRuntime;
 use tokio::sync::{Notify, Semaphore};
 
 use super::Assembly;
-use super::tasks::spawn_vital;
+use super::tasks::spawn_critical;
 use crate::leader::{Progress, Terms};
 use crate::stopwatch::stopwatch;
 use crate::submit::{BatchLimits, Batcher, CommandRouter, Forwarder, Inbox, InboxLimits};
 
 /// Handles to the command path.
-pub(super) struct Submissions<RT: AsyncRuntime> {
+pub(super) struct CommandPath<RT: AsyncRuntime> {
     pub(super) inbox: Arc<Inbox>,
     /// One permit for each batch that may be in flight.
     pub(super) places: Arc<Semaphore>,
@@ -25,7 +25,7 @@ pub(super) struct Submissions<RT: AsyncRuntime> {
 impl<RT: AsyncRuntime> Assembly<RT> {
     /// Starts accepting commands, which are forwarded to the leader or appended to the log in
     /// batches.
-    pub(super) fn take_submissions(&self) -> Submissions<RT> {
+    pub(super) fn start_command_path(&self) -> CommandPath<RT> {
         let limits = self.config.limits;
         let inbox_limits =
             InboxLimits { commands_max: limits.inbound_commands, bytes_max: limits.inbound_bytes };
@@ -70,7 +70,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             tally: router.tally().clone(),
             shutdown: self.shutdown.clone(),
         };
-        spawn_vital::<RT>("the batcher", &self.state, &self.shutdown, batcher.run());
-        Submissions { inbox, places, router, leadership }
+        spawn_critical::<RT>("the batcher", &self.state, &self.shutdown, batcher.run());
+        CommandPath { inbox, places, router, leadership }
     }
 }

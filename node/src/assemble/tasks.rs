@@ -8,18 +8,18 @@ use crate::shutdown::Shutdown;
 
 impl<RT: AsyncRuntime> Assembly<RT> {
     /// Spawns a task that must run until shutdown.
-    pub(super) fn until_shutdown(
+    pub(super) fn spawn_until_shutdown(
         &self,
         task: &'static str,
         work: impl Future<Output = ()> + Send + 'static,
     ) {
         let work = self.shutdown.ends::<RT>(work);
-        spawn_vital::<RT>(task, &self.state, &self.shutdown, work);
+        spawn_critical::<RT>(task, &self.state, &self.shutdown, work);
     }
 }
 
 /// Spawns a task that must run for the node's lifetime. The node halts if the task ends early.
-pub(super) fn spawn_vital<RT: AsyncRuntime>(
+pub(super) fn spawn_critical<RT: AsyncRuntime>(
     task: &'static str,
     state: &State,
     shutdown: &Shutdown,

@@ -5,18 +5,18 @@ use std::sync::Arc;
 use openraft_rt::AsyncRuntime;
 
 use super::Assembly;
-use crate::identity::KeyKept;
-use crate::joining::{AuthorityKey, Renewal};
+use crate::identity::CaKeyPresence;
+use crate::joining::{CaKeyReplicator, Renewal};
 use crate::peer_api::PeerService;
 use crate::peers::discover;
-use crate::replica::{expire_records, forget_events, keep_events, tend_index};
+use crate::replica::{expire_records, forget_events, keep_events, maintain_index};
 
 impl<RT: AsyncRuntime> Assembly<RT> {
     /// Starts peer discovery, CA key replication and certificate renewal.
-    pub(super) fn watch_over_secrets_and_peers(&self, key_kept: &KeyKept) {
+    pub(super) fn start_peer_upkeep(&self, key_kept: &CaKeyPresence) {
         let discovery = discover::<RT>(self.directory.clone(), self.peers.clone());
-        self.until_shutdown("who gets to know peers", discovery);
-        let authority_key = AuthorityKey {
+        self.spawn_until_shutdown("who gets to know peers", discovery);
+        let authority_key = CaKeyReplicator {
             raft: self.raft.clone(),
             node: self.node(),
             directory: self.directory.clone(),
@@ -26,7 +26,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             keeper: self.keeper.clone(),
             key_kept: key_kept.clone(),
         };
-        self.until_shutdown("the keeper of the authority's key", authority_key.watch());
+        self.spawn_until_shutdown("the keeper of the authority's key", authority_key.watch());
         let renewal = Renewal {
             raft: self.raft.clone(),
             node: self.node(),
@@ -37,18 +37,18 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             keeper: self.keeper.clone(),
             wall: self.wall.clone(),
         };
-        self.until_shutdown("the renewal of the certificate", renewal.watch());
+        self.spawn_until_shutdown("the renewal of the certificate", renewal.watch());
     }
 
     /// Starts the tasks that fetch missing records, delete expired ones and maintain the index.
-    pub(super) fn complete_records(&self, service: Arc<PeerService<RT>>) {
-        let fill = async move { service.fill_records().await };
+    pub(super) fn start_record_upkeep(&self, service: Arc<PeerService<RT>>) {
+        let fill = async move { service.backfill_records().await };
         drop(RT::spawn(self.shutdown.ends::<RT>(fill)));
         let records = &self.storage.records;
         let expire = expire_records::<RT>(self.state.clone(), records.clone());
         drop(RT::spawn(self.shutdown.ends::<RT>(expire)));
         if records.is_tended() {
-            drop(RT::spawn(self.shutdown.ends::<RT>(tend_index::<RT>(records.clone()))));
+            drop(RT::spawn(self.shutdown.ends::<RT>(maintain_index::<RT>(records.clone()))));
         }
     }
 
@@ -63,10 +63,10 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             let forget = forget_events::<RT>(self.state.clone(), events.clone(), records);
             drop(RT::spawn(self.shutdown.ends::<RT>(forget)));
             let there = service.clone();
-            let fill = async move { there.fill_events().await };
+            let fill = async move { there.backfill_events().await };
             drop(RT::spawn(self.shutdown.ends::<RT>(fill)));
         }
-        let fill = async move { service.fill_screens().await };
+        let fill = async move { service.backfill_screens().await };
         drop(RT::spawn(self.shutdown.ends::<RT>(fill)));
     }
 
@@ -83,9 +83,9 @@ impl<RT: AsyncRuntime> Assembly<RT> {
     }
 
     /// Starts the task that lifts a drill's fence when it expires.
-    pub(super) fn watch_fence(&self) {
+    pub(super) fn start_fence_expiry(&self) {
         let fence = self.fence.clone();
         let watch = async move { fence.watch::<RT>().await };
-        self.until_shutdown("the watch over the fence", watch);
+        self.spawn_until_shutdown("the watch over the fence", watch);
     }
 }

@@ -29,19 +29,19 @@ use crate::raft::stored::log_id_from_stored;
 use crate::recovery::Beginning;
 use crate::seams::{Disk, RealDisk};
 use crate::storage::disk_identity::MARKER;
-use crate::storage::log::{LOG_FOLDER, MARK};
+use crate::storage::log::{LOG_DIR, MARK};
 use crate::storage::records::{
-    Forgotten, RECORD_FOLDER, RecordStore, SORTED_FOLDER, SortedIndex, Unrecorded, segment_file,
+    Forgotten, RECORD_DIR, RecordStore, SORTED_INDEX_DIR, SortedIndex, Unrecorded, segment_file,
 };
-use crate::storage::snapshots::SNAPSHOT_FOLDER;
+use crate::storage::snapshots::SNAPSHOT_DIR;
 use crate::storage::{DiskIdentity, SnapshotStore, StorageError};
 
 /// Marks a directory as being restored. If it exists without the disk marker, the restore may be
 /// restarted.
-const RESTORING: &str = "restoring";
+const RESTORE_MARKER: &str = "restoring";
 /// The files that a restore writes before the disk marker, which is written last.
-const FILES: [&str; 5] = [MARK, CONFIG_FILE, IDENTITY_FILE, AUTHORITY_FILE, OPERATOR_FILE];
-const FOLDERS: [&str; 4] = [LOG_FOLDER, SNAPSHOT_FOLDER, RECORD_FOLDER, SORTED_FOLDER];
+const RESTORED_FILES: [&str; 5] = [MARK, CONFIG_FILE, IDENTITY_FILE, AUTHORITY_FILE, OPERATOR_FILE];
+const RESTORED_DIRS: [&str; 4] = [LOG_DIR, SNAPSHOT_DIR, RECORD_DIR, SORTED_INDEX_DIR];
 
 /// The backup to restore and the settings of the new node.
 #[derive(Debug)]
@@ -90,7 +90,7 @@ pub struct Restored {
 }
 
 /// A backup without its records.
-struct Contents {
+struct BackupContents {
     head: BackupHead,
     at: LogId,
     centre: Centre,
@@ -110,14 +110,14 @@ pub async fn restore(
     rng: &mut (impl Rng + ?Sized),
 ) -> Result<Restored, BackupError> {
     let path = request.file.clone();
-    let source = Source::open(&path, request.passphrase.as_ref())?;
+    let source = BackupSource::open(&path, request.passphrase.as_ref())?;
     let mut contents = read(&source)?;
-    take_off_known(&contents.centre, &mut request.erased);
+    remove_already_erased(&contents.centre, &mut request.erased);
     leave_out(&mut contents.centre, &request.erased);
-    if let Some(restored) = complete(&request, &contents)? {
+    if let Some(restored) = finish_interrupted_restore(&request, &contents)? {
         return Ok(restored);
     }
-    let Contents { ref head, at, ref mut centre, ref authority } = contents;
+    let BackupContents { ref head, at, ref mut centre, ref authority } = contents;
     let known = centre.erasures().key();
     if request.erased.key.is_some() && known.is_some() && known != request.erased.key {
         let what = "the list of erased customers is another cluster's";
@@ -148,7 +148,7 @@ pub async fn restore(
     let identity = authority.issue_to_node(node, request.terms.nodes, rng)?;
 
     let folder = &request.data;
-    prepare(folder)?;
+    prepare_dir(folder)?;
     let site = request.site.clone();
     let mut config = NodeConfig::new(node, site, &request.address, "".into(), request.profile);
     config.listen.clone_from(&request.listen);
@@ -188,20 +188,20 @@ pub async fn restore(
         erased: request.erased,
     };
     beginning.write(&disk).await?;
-    let mark = folder.join(RESTORING);
+    let mark = folder.join(RESTORE_MARKER);
     fs::remove_file(&mark).map_err(|error| BackupError::File { path: mark, error })?;
     sync(folder)?;
     Ok(restored)
 }
 
 /// An open backup file. It is read twice: once to verify it and once to extract its records.
-struct Source<'a> {
+struct BackupSource<'a> {
     path: &'a Path,
     file: File,
     passphrases: Vec<String>,
 }
 
-impl<'a> Source<'a> {
+impl<'a> BackupSource<'a> {
     fn open(path: &'a Path, passphrase: Option<&Passphrase>) -> Result<Self, BackupError> {
         let file = proto::files::open_seekable(path)
             .map_err(|error| BackupError::File { path: path.to_owned(), error })?;
@@ -211,8 +211,8 @@ impl<'a> Source<'a> {
 }
 
 /// Calls `each` on every item of a backup and verifies the whole file.
-fn items(
-    source: &Source<'_>,
+fn for_each_item(
+    source: &BackupSource<'_>,
     mut each: impl FnMut(Item) -> Result<(), BackupError>,
 ) -> Result<(), BackupError> {
     let path = source.path;
@@ -246,11 +246,11 @@ fn items(
 }
 
 /// Reads a backup, skipping its records.
-fn read(source: &Source<'_>) -> Result<Contents, BackupError> {
+fn read(source: &BackupSource<'_>) -> Result<BackupContents, BackupError> {
     let (mut head, mut authority) = (None, None);
     let mut restorer = Some(Restorer::new());
     let bad = |what: String| BackupError::bad(source.path, what);
-    items(source, |item| {
+    for_each_item(source, |item| {
         match item {
             Item::Head(found) => head = Some(found),
             Item::State(bytes) => {
@@ -272,12 +272,12 @@ fn read(source: &Source<'_>) -> Result<Contents, BackupError> {
     }
     let restorer = restorer.ok_or_else(|| bad("its state is torn".into()))?;
     let centre = restorer.finish().map_err(|why| bad(why.to_string()))?;
-    Ok(Contents { head, at, centre, authority })
+    Ok(BackupContents { head, at, centre, authority })
 }
 
 /// Removes from `erased` the customers already erased in the backup's state. They may have returned
 /// since, and those contacts are kept.
-fn take_off_known(centre: &Centre, erased: &mut ErasedList) {
+fn remove_already_erased(centre: &Centre, erased: &mut ErasedList) {
     if erased.epoch == Some(centre.epoch()) {
         let known = centre.erasures();
         erased.customers.retain(|customer, by| by.is_none() || known.of(*customer) < *by);
@@ -311,12 +311,12 @@ fn operator(centre: &Centre, named: Option<PrincipalId>) -> Result<PrincipalId, 
 
 /// Finishes an interrupted restore of the same backup that had already written the disk marker, its
 /// last file. Returns `None` if there is no such restore.
-fn complete(
+fn finish_interrupted_restore(
     request: &Request,
-    Contents { head, at, centre, .. }: &Contents,
+    BackupContents { head, at, centre, .. }: &BackupContents,
 ) -> Result<Option<Restored>, BackupError> {
     let folder = &request.data;
-    let mark = folder.join(RESTORING);
+    let mark = folder.join(RESTORE_MARKER);
     if !mark.exists() || !folder.join(MARKER).exists() {
         return Ok(None);
     }
@@ -334,7 +334,7 @@ fn complete(
         _ => None,
     };
     let failed = |error| BackupError::File { path: mark.clone(), error };
-    gone(fs::remove_file(&mark)).map_err(failed)?;
+    ignore_not_found(fs::remove_file(&mark)).map_err(failed)?;
     sync(folder)?;
     Ok(Some(restored(head, ClusterId(marker.cluster), node, *at, centre, operator)))
 }
@@ -353,16 +353,16 @@ fn restored(
 }
 
 /// Creates the directory, or cleans up after an interrupted restore.
-fn prepare(path: &Path) -> Result<(), BackupError> {
+fn prepare_dir(path: &Path) -> Result<(), BackupError> {
     let failed = |error| BackupError::File { path: path.to_owned(), error };
     folder::make(path).map_err(failed)?;
-    let mark = path.join(RESTORING);
+    let mark = path.join(RESTORE_MARKER);
     if mark.exists() && !path.join(MARKER).exists() {
-        for name in FILES {
-            gone(fs::remove_file(path.join(name))).map_err(failed)?;
+        for name in RESTORED_FILES {
+            ignore_not_found(fs::remove_file(path.join(name))).map_err(failed)?;
         }
-        for name in FOLDERS {
-            gone(fs::remove_dir_all(path.join(name))).map_err(failed)?;
+        for name in RESTORED_DIRS {
+            ignore_not_found(fs::remove_dir_all(path.join(name))).map_err(failed)?;
         }
     } else if !folder::is_empty(path, &[folder::ISLANDS]).map_err(failed)? {
         return Err(BackupError::NotEmpty { path: path.to_owned() });
@@ -370,7 +370,7 @@ fn prepare(path: &Path) -> Result<(), BackupError> {
     Ok(write_private(&mark, b"a restore is on its way, or was interrupted: run it again\n")?)
 }
 
-fn gone(removed: io::Result<()>) -> io::Result<()> {
+fn ignore_not_found(removed: io::Result<()>) -> io::Result<()> {
     match removed {
         Err(error) if error.kind() != ErrorKind::NotFound => Err(error),
         _ => Ok(()),
@@ -378,14 +378,14 @@ fn gone(removed: io::Result<()>) -> io::Result<()> {
 }
 
 /// Writes the record files and verifies that they are complete.
-fn write_records(source: &Source<'_>, disk: &RealDisk, to: u64) -> Result<(), BackupError> {
+fn write_records(source: &BackupSource<'_>, disk: &RealDisk, to: u64) -> Result<(), BackupError> {
     let path = source.path;
     let mut open: Option<(String, Box<dyn crate::seams::DiskFile>, u64)> = None;
     let close = |file: Option<(String, Box<dyn crate::seams::DiskFile>, u64)>| match file {
         None => Ok(()),
         Some((name, mut file, _)) => file.sync().map_err(StorageError::io("sync", &name)),
     };
-    items(source, |item| {
+    for_each_item(source, |item| {
         match item {
             Item::Segment(segment) => {
                 close(open.take())?;
@@ -405,8 +405,8 @@ fn write_records(source: &Source<'_>, disk: &RealDisk, to: u64) -> Result<(), Ba
         Ok(())
     })?;
     close(open.take())?;
-    if disk.root().join(RECORD_FOLDER).is_dir() {
-        disk.sync_folder(RECORD_FOLDER).map_err(StorageError::io("sync", RECORD_FOLDER))?;
+    if disk.root().join(RECORD_DIR).is_dir() {
+        disk.sync_folder(RECORD_DIR).map_err(StorageError::io("sync", RECORD_DIR))?;
     }
     let looked = RecordStore::look(Arc::new(disk.clone()))?;
     if let Some(damage) = looked.damage.into_iter().next() {

@@ -44,7 +44,7 @@ impl Passphrase {
     }
 }
 
-fn bound_to(cluster: ClusterId, iterations: u32, salt: &[u8]) -> Aad<Vec<u8>> {
+fn associated_data(cluster: ClusterId, iterations: u32, salt: &[u8]) -> Aad<Vec<u8>> {
     Aad::from([&cluster.0.to_be_bytes()[..], &iterations.to_be_bytes(), salt].concat())
 }
 
@@ -65,7 +65,7 @@ pub(crate) fn seal(
     let key = key(passphrase.0.as_bytes(), ITERATIONS, &salt);
     let key = key.ok_or(ring::error::Unspecified).map_err(failed)?;
     let mut sealed = authority.to_pem().into_bytes();
-    let bound = bound_to(authority.cluster(), ITERATIONS, &salt);
+    let bound = associated_data(authority.cluster(), ITERATIONS, &salt);
     let nonce_used = Nonce::assume_unique_for_key(nonce);
     key.seal_in_place_append_tag(nonce_used, bound, &mut sealed).map_err(failed)?;
     Ok(SealedAuthority {
@@ -94,7 +94,7 @@ pub(super) fn open(
         let nonce = Nonce::try_assume_unique_for_key(&sealed.nonce).map_err(|_| strange())?;
         let key = key(candidate.as_bytes(), sealed.iterations, &sealed.salt).ok_or_else(strange)?;
         let mut pem = sealed.sealed.to_vec();
-        let bound = bound_to(cluster, sealed.iterations, &sealed.salt);
+        let bound = associated_data(cluster, sealed.iterations, &sealed.salt);
         if let Ok(pem) = key.open_in_place(nonce, bound, &mut pem) {
             let authority = Authority::from_pem(path, pem)?;
             return if authority.cluster() != cluster { Err(strange()) } else { Ok(authority) };

@@ -29,20 +29,20 @@ struct Written {
     source: Option<Spanned<String>>,
     data: Option<String>,
     profile: Option<Spanned<Profile>>,
-    timing: Option<Spanned<WrittenTiming>>,
+    timing: Option<Spanned<RawTiming>>,
     threads: Option<Spanned<u64>>,
     #[serde(default)]
-    log: WrittenLog,
+    log: RawLog,
     #[serde(default)]
-    events: WrittenEvents,
+    events: RawEvents,
     #[serde(default)]
-    limits: WrittenLimits,
-    metrics: Option<WrittenMetrics>,
+    limits: RawLimits,
+    metrics: Option<RawMetrics>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct WrittenTiming {
+struct RawTiming {
     rtt_ms: Spanned<u64>,
     heartbeat_ms: Spanned<u64>,
     election_ms: Spanned<(u64, u64)>,
@@ -50,21 +50,21 @@ struct WrittenTiming {
 
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct WrittenLog {
+struct RawLog {
     snapshot_after_bytes: Option<Spanned<u64>>,
     kept_entries: Option<Spanned<u64>>,
 }
 
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct WrittenEvents {
+struct RawEvents {
     keep_hours: Option<Spanned<u64>>,
     keep_bytes: Option<Spanned<u64>>,
 }
 
 #[derive(Default, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct WrittenLimits {
+struct RawLimits {
     inbound_commands: Option<Spanned<u64>>,
     inbound_bytes: Option<Spanned<u64>>,
     batch_commands: Option<Spanned<u64>>,
@@ -75,7 +75,7 @@ struct WrittenLimits {
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct WrittenMetrics {
+struct RawMetrics {
     listen: Spanned<String>,
 }
 
@@ -242,7 +242,7 @@ pub(super) fn parse(text: &str, path: &Path) -> Result<NodeConfig, ConfigError> 
         limits: read_limits(&source, written.limits)?,
         metrics: match written.metrics {
             None => None,
-            Some(WrittenMetrics { listen }) => {
+            Some(RawMetrics { listen }) => {
                 let listen = source.address("metrics.listen", &listen, true)?;
                 Some(MetricsSettings { listen })
             }
@@ -253,7 +253,7 @@ pub(super) fn parse(text: &str, path: &Path) -> Result<NodeConfig, ConfigError> 
 fn timing(
     source: &Source<'_>,
     profile: Option<Spanned<Profile>>,
-    written: Option<Spanned<WrittenTiming>>,
+    written: Option<Spanned<RawTiming>>,
 ) -> Result<Timing, ConfigError> {
     let written = match (profile, written) {
         (Some(profile), None) => return Ok(profile.into_inner().timing()),
@@ -292,7 +292,7 @@ fn timing(
     })
 }
 
-fn read_limits(source: &Source<'_>, written: WrittenLimits) -> Result<Limits, ConfigError> {
+fn read_limits(source: &Source<'_>, written: RawLimits) -> Result<Limits, ConfigError> {
     // All limits fit into a usize.
     let read = |value, bound| source.bounded(value, bound).map(|number| number as usize);
     Ok(Limits {

@@ -5,16 +5,16 @@ use super::limits::Bound;
 /// The default on machines of any size. On two cores, cross-thread hand-offs usually cost more than
 /// a second thread gains (`docs/benchmarks.md`). The log and expensive reads have their own
 /// threads.
-const USUAL: usize = 1;
+const THREADS_DEFAULT: usize = 1;
 
 /// Upper bound, well above what any machine needs.
-const MOST: u64 = 64;
+const THREADS_MAX: u64 = 64;
 
 pub(super) fn bound() -> Bound {
-    Bound { key: "threads", least: 1, most: MOST, default: USUAL as u64 }
+    Bound { key: "threads", least: 1, most: THREADS_MAX, default: THREADS_DEFAULT as u64 }
 }
 
 /// Returns the configured number of threads, or the default.
 pub fn threads(told: Option<usize>) -> usize {
-    told.unwrap_or(USUAL)
+    told.unwrap_or(THREADS_DEFAULT)
 }

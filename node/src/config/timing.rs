@@ -22,18 +22,18 @@ const ELECTION_MS_MAX: u64 = 60_000;
 
 /// Minimum time for which a site must be unreachable to become suspect. An offer to a lost agent
 /// delays the caller by this much, while a briefly paused process recovers sooner.
-const SUSPECT_AFTER_MIN: Duration = Duration::from_millis(500);
+const SUSPECT_DELAY_MIN: Duration = Duration::from_millis(500);
 /// Minimum number of missed heartbeats before a site becomes suspect.
 ///
 /// This stays below half a second for `city` (5 × 40 ms) and `metro` (5 × 60 ms); `wan` takes 5 ×
 /// 250 ms. A new leader allows only one heartbeat for a site that has never responded to it.
-const SUSPECT_AFTER_HEARTBEATS: u32 = 5;
+const SUSPECT_DELAY_HEARTBEATS: u32 = 5;
 /// Minimum time for which a site must be unreachable to be declared lost. Most interruptions and
 /// node restarts are over before its agents could log in elsewhere.
-const LOST_AFTER_MIN: Duration = Duration::from_secs(3);
+const LOST_DELAY_MIN: Duration = Duration::from_secs(3);
 /// Minimum number of round trips before an unreachable site is declared lost. At 10 × 80 ms or
-/// less, this is below [`LOST_AFTER_MIN`] in every profile.
-const LOST_AFTER_ROUND_TRIPS: u32 = 10;
+/// less, this is below [`LOST_DELAY_MIN`] in every profile.
+const LOST_DELAY_ROUND_TRIPS: u32 = 10;
 /// Minimum ratio of the lost delay to the suspect delay: 2 × 1.25 s in `wan`.
 const LOST_PER_SUSPECT_MIN: u32 = 2;
 
@@ -175,8 +175,8 @@ impl Timing {
     pub fn site_delays(self) -> SiteDelays {
         let heartbeat = Duration::from_millis(self.heartbeat_ms);
         let round_trip = Duration::from_millis(self.rtt_ms);
-        let suspect = SUSPECT_AFTER_MIN.max(SUSPECT_AFTER_HEARTBEATS * heartbeat);
-        let lost = LOST_AFTER_MIN.max(LOST_AFTER_ROUND_TRIPS * round_trip);
+        let suspect = SUSPECT_DELAY_MIN.max(SUSPECT_DELAY_HEARTBEATS * heartbeat);
+        let lost = LOST_DELAY_MIN.max(LOST_DELAY_ROUND_TRIPS * round_trip);
         SiteDelays { suspect, lost: lost.max(LOST_PER_SUSPECT_MIN * suspect) }
     }
 

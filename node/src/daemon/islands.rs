@@ -10,13 +10,13 @@ use crate::seams::{Disk as _, RealDisk};
 use crate::storage::disk_identity::MARKER;
 use crate::storage::records::{MemoryIndex, RecordIndex};
 use crate::storage::{FileLog, LogSettings, RecordStore, SortedIndex, StorageError};
-use crate::{IslandFolder, IslandFolders, TokioRuntime, folder};
+use crate::{IslandDir, IslandDirs, TokioRuntime, folder};
 
 /// Name of the staging directory.
-const NEW: &str = "new";
+const STAGING_DIR: &str = "new";
 /// Maximum time to wait for a stopped node to close its log.
-const CLOSED_WITHIN: Duration = Duration::from_secs(5);
-const LOOK_EVERY: Duration = Duration::from_millis(20);
+const LOG_CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 type Log = FileLog<TokioRuntime>;
 
@@ -31,26 +31,26 @@ impl Islands {
         Self { folder: data.join(folder::ISLANDS) }
     }
 
-    fn of_epoch(&self, epoch: u64) -> RealDisk {
+    fn disk_for_epoch(&self, epoch: u64) -> RealDisk {
         RealDisk::new(self.folder.join(format!("{epoch:016x}")))
     }
 }
 
-impl IslandFolders<Log> for Islands {
+impl IslandDirs<Log> for Islands {
     fn epochs(&self) -> Result<Vec<u64>, StorageError> {
         let entries = match fs::read_dir(&self.folder) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
-            entries => entries.map_err(failed("read", &self.folder))?,
+            entries => entries.map_err(map_io_error("read", &self.folder))?,
         };
         let mut epochs = Vec::new();
         for entry in entries {
-            let path = entry.map_err(failed("read", &self.folder))?.path();
+            let path = entry.map_err(map_io_error("read", &self.folder))?.path();
             let name = path.file_name().unwrap_or_default();
             let epoch = name.to_str().and_then(epoch_of);
-            if epoch.is_none() && name != NEW {
+            if epoch.is_none() && name != STAGING_DIR {
                 continue;
             }
-            let is_whole = path.join(MARKER).try_exists().map_err(failed("read", &path))?;
+            let is_whole = path.join(MARKER).try_exists().map_err(map_io_error("read", &path))?;
             match epoch {
                 Some(epoch) if is_whole => epochs.push(epoch),
                 _ => remove(&path)?,
@@ -60,51 +60,51 @@ impl IslandFolders<Log> for Islands {
         Ok(epochs)
     }
 
-    fn make(&self) -> Result<IslandFolder<Log>, StorageError> {
-        let new = self.folder.join(NEW);
+    fn make(&self) -> Result<IslandDir<Log>, StorageError> {
+        let new = self.folder.join(STAGING_DIR);
         remove(&new)?;
-        folder::make(&new).map_err(failed("create", &new))?;
+        folder::make(&new).map_err(map_io_error("create", &new))?;
         let disk = RealDisk::new(new);
         let log = FileLog::open_or_create(&disk, LogSettings::default())?;
         // Nothing is recorded until the island is reopened under its final name.
-        opened(disk, log, Box::new(MemoryIndex::default()))
+        open_island_dir(disk, log, Box::new(MemoryIndex::default()))
     }
 
     fn keep(&self, epoch: u64) -> Result<(), StorageError> {
-        let (new, disk) = (self.folder.join(NEW), self.of_epoch(epoch));
+        let (new, disk) = (self.folder.join(STAGING_DIR), self.disk_for_epoch(epoch));
         sync(&new)?;
-        fs::rename(&new, disk.root()).map_err(failed("rename", &new))?;
+        fs::rename(&new, disk.root()).map_err(map_io_error("rename", &new))?;
         sync(&self.folder)?;
         // The `island` directory itself may be new.
         self.folder.parent().map_or(Ok(()), sync)
     }
 
-    fn open(&self, epoch: u64) -> Result<IslandFolder<Log>, StorageError> {
-        let disk = self.of_epoch(epoch);
-        let log = when_closed(|| FileLog::open(&disk, LogSettings::default()))?;
+    fn open(&self, epoch: u64) -> Result<IslandDir<Log>, StorageError> {
+        let disk = self.disk_for_epoch(epoch);
+        let log = retry_while_locked(|| FileLog::open(&disk, LogSettings::default()))?;
         let index = SortedIndex::open(disk.clone())?;
-        opened(disk, log, Box::new(index))
+        open_island_dir(disk, log, Box::new(index))
     }
 
     fn delete(&self, epoch: u64) -> Result<(), StorageError> {
-        let disk = self.of_epoch(epoch);
+        let disk = self.disk_for_epoch(epoch);
         // Wait for the log to close, since closing it later would leave a file behind. Verification
         // errors no longer matter.
-        let _ = when_closed(|| Log::verify(&disk));
-        disk.remove(MARKER).map_err(failed("delete", &disk.root().join(MARKER)))?;
+        let _ = retry_while_locked(|| Log::verify(&disk));
+        disk.remove(MARKER).map_err(map_io_error("delete", &disk.root().join(MARKER)))?;
         sync(disk.root())?;
         remove(disk.root())
     }
 }
 
-fn opened(
+fn open_island_dir(
     disk: RealDisk,
     log: Log,
     index: Box<dyn RecordIndex>,
-) -> Result<IslandFolder<Log>, StorageError> {
+) -> Result<IslandDir<Log>, StorageError> {
     let disk = Arc::new(disk);
     let records = RecordStore::open(disk.clone(), index)?;
-    Ok(IslandFolder { disk, log, records, observer: None })
+    Ok(IslandDir { disk, log, records, observer: None })
 }
 
 /// Parses an island's epoch from its directory name.
@@ -114,12 +114,12 @@ fn epoch_of(name: &str) -> Option<u64> {
 }
 
 /// Retries `attempt` while a previous node in this process still has the log open.
-fn when_closed<T>(attempt: impl Fn() -> Result<T, StorageError>) -> Result<T, StorageError> {
+fn retry_while_locked<T>(attempt: impl Fn() -> Result<T, StorageError>) -> Result<T, StorageError> {
     let began = Instant::now();
     loop {
         match attempt() {
-            Err(StorageError::LogInUse { .. }) if began.elapsed() < CLOSED_WITHIN => {
-                thread::sleep(LOOK_EVERY);
+            Err(StorageError::LogInUse { .. }) if began.elapsed() < LOG_CLOSE_TIMEOUT => {
+                thread::sleep(POLL_INTERVAL);
             }
             done => return done,
         }
@@ -130,7 +130,7 @@ fn when_closed<T>(attempt: impl Fn() -> Result<T, StorageError>) -> Result<T, St
 fn remove(folder: &Path) -> Result<(), StorageError> {
     match fs::remove_dir_all(folder) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => {
-            Err(failed("delete", folder)(error))
+            Err(map_io_error("delete", folder)(error))
         }
         _ => Ok(()),
     }
@@ -138,10 +138,10 @@ fn remove(folder: &Path) -> Result<(), StorageError> {
 
 /// Makes a directory's entries durable.
 fn sync(folder: &Path) -> Result<(), StorageError> {
-    RealDisk::new(folder).sync_folder("").map_err(failed("sync", folder))
+    RealDisk::new(folder).sync_folder("").map_err(map_io_error("sync", folder))
 }
 
-fn failed(action: &'static str, file: &Path) -> impl FnOnce(io::Error) -> StorageError {
+fn map_io_error(action: &'static str, file: &Path) -> impl FnOnce(io::Error) -> StorageError {
     move |error| StorageError::io(action, &file.display().to_string())(error)
 }
 
@@ -156,7 +156,7 @@ mod tests {
         let islands = Islands::of(data.path());
         assert!(islands.epochs().unwrap().is_empty());
         let make = || {
-            let IslandFolder { disk, log, records, .. } = islands.make().unwrap();
+            let IslandDir { disk, log, records, .. } = islands.make().unwrap();
             drop((log, records));
             let site = "kyiv".to_owned();
             DiskIdentity { cluster: 1, node: 2, incarnation: 3, site }.create(&*disk).unwrap();

@@ -5,21 +5,21 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use crate::founding::{AUTHORITY_FILE, IDENTITY_FILE, P256_FILE};
-use crate::identity::{Authority, Credentials, Identity, IdentityError, Keeper, KeyKind};
+use crate::identity::{Authority, Credentials, Identity, IdentityError, KeyKind, SecretStore};
 
 /// Stores secrets in `node.identity`, `node-p256.identity` and `authority.pem`, readable only by
 /// their owner.
 #[derive(Clone, Debug)]
-pub struct FolderKeeper {
+pub struct FileSecretStore {
     folder: PathBuf,
 }
 
-impl FolderKeeper {
+impl FileSecretStore {
     pub fn new(folder: &Path) -> Self {
         Self { folder: folder.to_owned() }
     }
 
-    fn authority_file(&self) -> PathBuf {
+    fn ca_key_path(&self) -> PathBuf {
         self.folder.join(AUTHORITY_FILE)
     }
 
@@ -67,16 +67,16 @@ impl FolderKeeper {
     }
 }
 
-impl Keeper for FolderKeeper {
+impl SecretStore for FileSecretStore {
     /// Loads the CA. A CA that did not sign this node's certificate belongs to another cluster; it
     /// is treated as missing, so that the correct CA replaces it.
     fn authority(&self) -> Result<Option<Authority>, IdentityError> {
-        match Authority::load(&self.authority_file()) {
+        match Authority::load(&self.ca_key_path()) {
             Ok(authority) => {
                 let identity = Identity::load(&self.folder.join(IDENTITY_FILE))?;
                 let is_ours = authority.certificate() == identity.authority();
                 if !is_ours {
-                    let path = self.authority_file();
+                    let path = self.ca_key_path();
                     tracing::error!(
                         path = %path.display(),
                         "this is the authority of another cluster: it is not used"
@@ -92,11 +92,11 @@ impl Keeper for FolderKeeper {
     }
 
     fn keep_authority(&self, authority: &Authority) -> Result<(), IdentityError> {
-        authority.save(&self.authority_file())
+        authority.save(&self.ca_key_path())
     }
 
     fn forget_authority(&self) -> Result<(), IdentityError> {
-        let path = self.authority_file();
+        let path = self.ca_key_path();
         match fs::remove_file(&path) {
             Err(error) if error.kind() != ErrorKind::NotFound => {
                 Err(IdentityError::File { path, tried: "removed", error })
@@ -126,7 +126,7 @@ mod tests {
     #[test]
     fn ca_of_another_cluster_is_ignored() {
         let folder = tempfile::tempdir().unwrap();
-        let keeper = FolderKeeper::new(folder.path());
+        let keeper = FileSecretStore::new(folder.path());
         let (mut chance, valid) = (StdRng::seed_from_u64(7), Validity::lasting(1_700_000_000_000));
         let own = Authority::create(ClusterId(7), valid, &mut chance).unwrap();
         let other = Authority::create(ClusterId(8), valid, &mut chance).unwrap();
@@ -141,7 +141,7 @@ mod tests {
     #[test]
     fn p256_identity_of_another_node_is_ignored() {
         let folder = tempfile::tempdir().unwrap();
-        let keeper = FolderKeeper::new(folder.path());
+        let keeper = FileSecretStore::new(folder.path());
         let (mut chance, valid) = (StdRng::seed_from_u64(7), Validity::lasting(1_700_000_000_000));
         let mut authority = || Authority::create(ClusterId(7), valid, &mut chance).unwrap();
         let (own, other) = (authority(), authority());

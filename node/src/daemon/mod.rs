@@ -25,22 +25,22 @@ use tokio::task::JoinHandle;
 
 pub use self::error::DaemonError;
 pub use self::islands::Islands;
-pub use self::keeper::FolderKeeper;
+pub use self::keeper::FileSecretStore;
 use self::open::Opened;
 use crate::config::{MetricsSettings, NodeConfig};
 use crate::identity::Credentials;
-use crate::metrics::{About, Endpoint, Sources};
+use crate::metrics::{About, Endpoint, MetricSources};
 use crate::seams::{
     Connector, RealDisk, SystemClock, TcpAcceptor, TcpConnector, TcpConnectorFrom, WallClock,
 };
 use crate::setup::Setup;
-use crate::ssh_login::{SOCKET, Socket, Threshold};
+use crate::ssh_login::{LocalAcceptor, SOCKET, Socket};
 use crate::storage::disk_identity::MARKER;
 use crate::storage::{DiskIdentity, FileLog, StorageError};
 use crate::tally::Counter;
 use crate::{Deps, Node, TokioRuntime};
 
-const CHECKPOINT_EVERY: Duration = Duration::from_secs(30);
+const CHECKPOINT_INTERVAL: Duration = Duration::from_secs(30);
 
 pub struct Daemon {
     node: Node<TokioRuntime>,
@@ -65,14 +65,17 @@ pub struct Last {
 /// # Errors
 ///
 /// Fails if the directory cannot be created or has another identity. The call may be retried.
-pub async fn make_disk(config: &NodeConfig, marker: &DiskIdentity) -> Result<(), DaemonError> {
+pub async fn create_data_dir(
+    config: &NodeConfig,
+    marker: &DiskIdentity,
+) -> Result<(), DaemonError> {
     let disk = RealDisk::new(&config.data);
     match DiskIdentity::open(&disk) {
         Err(StorageError::NoMarker { .. }) => open::create(&disk, marker).await.map(drop),
         Ok(there) if there == *marker => Ok(()),
         Ok(_) => {
             let what = "it is of another node, or of another disk of this one".to_owned();
-            Err(StorageError::MarkerOfAnother { file: MARKER.into(), what }.into())
+            Err(StorageError::ForeignMarker { file: MARKER.into(), what }.into())
         }
         Err(error) => Err(error.into()),
     }
@@ -111,10 +114,10 @@ impl Daemon {
         };
         let Opened { disk, marker, log, records, last_stamp, members } = open::open(&setup).await?;
         let Setup { folder, config, identity, founding, .. } = setup;
-        let keeper = Arc::new(FolderKeeper::new(&folder));
+        let keeper = Arc::new(FileSecretStore::new(&folder));
         let clock = Arc::new(SystemClock);
         let p256 = keeper.p256(&identity);
-        let credentials = Credentials::new(identity, clock.clone())?.and_p256(p256)?;
+        let credentials = Credentials::new(identity, clock.clone())?.with_p256(p256)?;
         let about = About {
             cluster: credentials.held().identity.cluster().to_string(),
             node: config.node.0.to_string(),
@@ -146,21 +149,21 @@ impl Daemon {
             listener: Box::new(listener),
             threshold: threshold(),
             islands: Some(islands),
-            checkpoint_every: CHECKPOINT_EVERY,
+            checkpoint_every: CHECKPOINT_INTERVAL,
             rules,
             observer: None,
         })
         .await?;
         let leaders = Arc::new(Counter::default());
         let mut upkeep = vec![
-            TokioRuntime::spawn(upkeep::tell_who_leads(node.clone(), leaders.clone())),
-            TokioRuntime::spawn(upkeep::mark_log(node.clone(), log.clone())),
-            TokioRuntime::spawn(upkeep::tell_of_standing_still()),
-            TokioRuntime::spawn(upkeep::tell_who_is_not_found(node.clone())),
-            TokioRuntime::spawn(old_index::remove_when_needless(node.clone(), data)),
+            TokioRuntime::spawn(upkeep::log_leader_changes(node.clone(), leaders.clone())),
+            TokioRuntime::spawn(upkeep::save_durable_position(node.clone(), log.clone())),
+            TokioRuntime::spawn(upkeep::log_process_stalls()),
+            TokioRuntime::spawn(upkeep::warn_if_unreachable(node.clone())),
+            TokioRuntime::spawn(old_index::remove_when_obsolete(node.clone(), data)),
         ];
         if let Some((folder, founders)) = to_close {
-            upkeep.push(TokioRuntime::spawn(upkeep::close_founding(
+            upkeep.push(TokioRuntime::spawn(upkeep::finish_bootstrap(
                 node.clone(),
                 folder,
                 founders,
@@ -169,7 +172,7 @@ impl Daemon {
         let metrics = endpoint.as_ref().map(Endpoint::address);
         if let Some(endpoint) = endpoint {
             tracing::info!(address = %endpoint.address(), "metrics are served, without TLS");
-            let sources = Sources { node: node.clone(), log: log.clone(), leaders, about };
+            let sources = MetricSources { node: node.clone(), log: log.clone(), leaders, about };
             upkeep.push(TokioRuntime::spawn(endpoint.serve(sources)));
         }
         Ok(Self { node, log, metrics, upkeep })
@@ -200,7 +203,7 @@ impl Daemon {
 
 /// Binds the socket for SSH logins, if the system provides a runtime directory for this service.
 /// Without it the node still runs, but SSH login is unavailable.
-fn threshold() -> Option<Box<dyn Threshold>> {
+fn threshold() -> Option<Box<dyn LocalAcceptor>> {
     let folders = std::env::var("RUNTIME_DIRECTORY").ok()?;
     let path = Path::new(folders.split(':').next()?).join(SOCKET);
     match Socket::bind(&path) {

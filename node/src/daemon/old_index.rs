@@ -7,21 +7,21 @@ use std::fs;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use crate::storage::records::OLD_INDEX_FOLDER;
+use crate::storage::records::OLD_INDEX_DIR;
 use crate::{Node, TokioRuntime};
 
 /// The first feature level that no release with the old index supports.
-const NEEDLESS_SINCE_RULES: u32 = 3;
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const OBSOLETE_SINCE_LEVEL: u32 = 3;
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Removes the old index from the data directory once no release can need it.
-pub(super) async fn remove_when_needless(node: Node<TokioRuntime>, data: PathBuf) {
-    let folder = data.join(OLD_INDEX_FOLDER);
+pub(super) async fn remove_when_obsolete(node: Node<TokioRuntime>, data: PathBuf) {
+    let folder = data.join(OLD_INDEX_DIR);
     if !folder.exists() {
         return;
     }
-    while node.state().view().centre().version() < NEEDLESS_SINCE_RULES {
-        tokio::time::sleep(LOOK_EVERY).await;
+    while node.state().view().centre().version() < OBSOLETE_SINCE_LEVEL {
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
     match tokio::task::spawn_blocking(move || fs::remove_dir_all(&folder)).await {
         Ok(Ok(())) => tracing::info!("the record index of older programs is removed"),

@@ -11,12 +11,12 @@ use openraft::storage::{RaftLogReader, RaftLogStorage};
 use super::DaemonError;
 use crate::TokioRuntime;
 use crate::founding::FOUNDING_FILE;
-use crate::raft::{LogId, Member, NodeId, look_back};
+use crate::raft::{LogId, Member, NodeId, scan_log_backwards};
 use crate::recovery::{self, RecoveryError};
 use crate::seams::RealDisk;
 use crate::setup::Setup;
 use crate::storage::disk_identity::MARKER;
-use crate::storage::log::LOG_FOLDER;
+use crate::storage::log::LOG_DIR;
 use crate::storage::{
     DiskIdentity, FileLog, LogSettings, RecordStore, SnapshotStore, SortedIndex, StorageError,
 };
@@ -42,7 +42,7 @@ pub(super) async fn open(setup: &Setup) -> Result<Opened, DaemonError> {
         }
         marker => {
             let marker = marker?;
-            check(setup, &marker)?;
+            check_marker(setup, &marker)?;
             (marker, open_log(&disk, FileLog::open).await?)
         }
     };
@@ -57,8 +57,8 @@ pub(super) async fn open(setup: &Setup) -> Result<Opened, DaemonError> {
     let store = SnapshotStore::open(Arc::new(disk.clone()))?;
     let snapshot = store.latest()?.map(|snapshot| snapshot.meta);
     let covered = snapshot.as_ref().and_then(|snapshot| snapshot.last_log_id);
-    purge_covered(&mut log, covered).await.map_err(|error| unreadable(&disk, error))?;
-    let end = look_back(&mut log).await.map_err(|error| unreadable(&disk, error))?;
+    purge_covered(&mut log, covered).await.map_err(|error| log_read_error(&disk, error))?;
+    let end = scan_log_backwards(&mut log).await.map_err(|error| log_read_error(&disk, error))?;
     let stored = end.members.or_else(|| {
         let members = snapshot?.last_membership;
         Some(members.membership().nodes().map(|(node, member)| (*node, member.clone())).collect())
@@ -104,8 +104,8 @@ pub(super) async fn create(
     marker: &DiskIdentity,
 ) -> Result<FileLog<TokioRuntime>, DaemonError> {
     let mut log = open_log(disk, FileLog::open_or_create).await?;
-    let state = log.get_log_state().await.map_err(|error| unreadable(disk, error))?;
-    let vote = log.read_vote().await.map_err(|error| unreadable(disk, error))?;
+    let state = log.get_log_state().await.map_err(|error| log_read_error(disk, error))?;
+    let vote = log.read_vote().await.map_err(|error| log_read_error(disk, error))?;
     if state.last_log_id.is_some() || vote.is_some() {
         // This is the log of another node whose marker was removed.
         return Err(StorageError::NoMarker { file: MARKER.into() }.into());
@@ -116,7 +116,7 @@ pub(super) async fn create(
 }
 
 /// Checks that the marker matches the configured node.
-fn check(setup: &Setup, marker: &DiskIdentity) -> Result<(), StorageError> {
+fn check_marker(setup: &Setup, marker: &DiskIdentity) -> Result<(), StorageError> {
     let DiskIdentity { cluster, node, incarnation, site } = marker;
     let founder = setup.founding.as_ref().and_then(|founding| founding.member(setup.config.node));
     let what = if *cluster != setup.identity.cluster().0 {
@@ -130,7 +130,7 @@ fn check(setup: &Setup, marker: &DiskIdentity) -> Result<(), StorageError> {
     } else {
         return Ok(());
     };
-    Err(StorageError::MarkerOfAnother { file: MARKER.into(), what })
+    Err(StorageError::ForeignMarker { file: MARKER.into(), what })
 }
 
 type OpenLog = fn(&RealDisk, LogSettings) -> Result<FileLog<TokioRuntime>, StorageError>;
@@ -151,9 +151,9 @@ async fn blocking<T: Send + 'static>(
 }
 
 /// Converts an error from the log reader into a `StorageError`.
-fn unreadable(disk: &RealDisk, error: io::Error) -> StorageError {
+fn log_read_error(disk: &RealDisk, error: io::Error) -> StorageError {
     error.downcast::<StorageError>().unwrap_or_else(|error| {
-        StorageError::io("read", &disk.root().join(LOG_FOLDER).display().to_string())(error)
+        StorageError::io("read", &disk.root().join(LOG_DIR).display().to_string())(error)
     })
 }
 
@@ -212,7 +212,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let disk = RealDisk::new(folder.path());
         let mut log = open_log(&disk, FileLog::open_or_create).await.unwrap();
-        let empty = look_back(&mut log).await.unwrap();
+        let empty = scan_log_backwards(&mut log).await.unwrap();
         assert_eq!((empty.stamp, empty.members), (LogTime(0), None));
 
         // Two memberships, the later one far from the end, and a last entry without a timestamp.
@@ -233,7 +233,7 @@ mod tests {
         let (tell, flushed) = Types::<TokioRuntime>::oneshot();
         log.append((0..310).map(entry), IOFlushed::signal(tell)).await.unwrap();
         flushed.await.unwrap().unwrap();
-        let end = look_back(&mut log).await.unwrap();
+        let end = scan_log_backwards(&mut log).await.unwrap();
         assert_eq!((end.stamp, end.members), (LogTime(299), Some(members)));
     }
 }

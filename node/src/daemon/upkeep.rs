@@ -12,17 +12,17 @@ use crate::tally::Counter;
 use crate::{Node, TokioRuntime, founding};
 
 /// Polling interval for bootstrap completion and new snapshots.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// Tick interval of the process stall detector.
-const BREATHES_EVERY: Duration = Duration::from_millis(250);
+const STALL_TICK_INTERVAL: Duration = Duration::from_millis(250);
 /// Interval between checks that peers can reach this node. A problem is logged when two consecutive
 /// checks find it.
-const CHECKS_PLACE_EVERY: Duration = Duration::from_secs(10);
+const REACHABILITY_CHECK_INTERVAL: Duration = Duration::from_secs(10);
 /// Delay above which the process counts as stalled. A site can become suspect after the same time.
-const STOOD_STILL: Duration = Duration::from_millis(500);
+const STALL_THRESHOLD: Duration = Duration::from_millis(500);
 
 /// Logs and counts leader changes.
-pub(super) async fn tell_who_leads(node: Node<TokioRuntime>, leaders: Arc<Counter>) {
+pub(super) async fn log_leader_changes(node: Node<TokioRuntime>, leaders: Arc<Counter>) {
     let mut metrics = node.raft().server_metrics();
     let mut last = None;
     let mut last_with_leader = None;
@@ -52,12 +52,12 @@ pub(super) async fn tell_who_leads(node: Node<TokioRuntime>, leaders: Arc<Counte
 }
 
 /// Logs stalls of this process, which can cause leader changes that nothing else would explain.
-pub(super) async fn tell_of_standing_still() {
+pub(super) async fn log_process_stalls() {
     loop {
         let before = Instant::now();
-        tokio::time::sleep(BREATHES_EVERY).await;
-        let late = before.elapsed().saturating_sub(BREATHES_EVERY);
-        if late > STOOD_STILL {
+        tokio::time::sleep(STALL_TICK_INTERVAL).await;
+        let late = before.elapsed().saturating_sub(STALL_TICK_INTERVAL);
+        if late > STALL_THRESHOLD {
             tracing::warn!(
                 for_ms = late.as_millis() as u64,
                 "this node stood still: it was stopped, or its machine had no time for it"
@@ -67,10 +67,10 @@ pub(super) async fn tell_of_standing_still() {
 }
 
 /// Logs a warning when peers cannot reach this node at its advertised address.
-pub(super) async fn tell_who_is_not_found(node: Node<TokioRuntime>) {
+pub(super) async fn warn_if_unreachable(node: Node<TokioRuntime>) {
     let (mut before, mut told) = (None, None);
     loop {
-        tokio::time::sleep(CHECKS_PLACE_EVERY).await;
+        tokio::time::sleep(REACHABILITY_CHECK_INTERVAL).await;
         let (own, directory) = (node.number(), node.directory());
         let Some(member) = directory.get(own) else { continue };
         let is_unreached = node.neighbours().unreached(own).contains(&own);
@@ -94,13 +94,13 @@ pub(super) async fn tell_who_is_not_found(node: Node<TokioRuntime>) {
 }
 
 /// Saves the log's durable position after each snapshot.
-pub(super) async fn mark_log(node: Node<TokioRuntime>, log: FileLog<TokioRuntime>) {
+pub(super) async fn save_durable_position(node: Node<TokioRuntime>, log: FileLog<TokioRuntime>) {
     let metrics = node.raft().data_metrics();
     // An existing snapshot was covered when the log was opened.
     let mut last = metrics.borrow_watched().snapshot;
     loop {
         // Poll rather than subscribe, since the metrics change with every entry.
-        tokio::time::sleep(LOOK_EVERY).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
         let snapshot = metrics.borrow_watched().snapshot;
         if snapshot != last {
             last = snapshot;
@@ -126,7 +126,7 @@ pub(super) async fn mark(log: &FileLog<TokioRuntime>) {
 ///
 /// The first command is not enough: if the cluster stopped at that point, no node would write the
 /// rest.
-pub(super) async fn close_founding(node: Node<TokioRuntime>, folder: PathBuf, founders: usize) {
+pub(super) async fn finish_bootstrap(node: Node<TokioRuntime>, folder: PathBuf, founders: usize) {
     let state = node.state();
     loop {
         let applied = state.next_applied();
@@ -140,7 +140,7 @@ pub(super) async fn close_founding(node: Node<TokioRuntime>, folder: PathBuf, fo
             break;
         }
         // Also poll, because installing a snapshot applies no entries.
-        let _ = tokio::time::timeout(LOOK_EVERY, applied).await;
+        let _ = tokio::time::timeout(POLL_INTERVAL, applied).await;
     }
     match tokio::task::spawn_blocking(move || founding::close(&folder)).await {
         Ok(Ok(())) => tracing::info!("the cluster is founded"),

@@ -37,26 +37,26 @@ impl fmt::Display for ActiveFence {
 /// Tracks whether a drill has isolated this node. Clones share the same state.
 #[derive(Clone)]
 pub struct Fence {
-    shared: Arc<Shared>,
+    shared: Arc<FenceShared>,
 }
 
 /// Returns the last entry applied on this node.
 type LastApplied = Box<dyn Fn() -> Option<LogId> + Send + Sync>;
 
-struct Shared {
+struct FenceShared {
     now: Stopwatch,
     /// Set once the state machine exists.
     applied: OnceLock<LastApplied>,
     /// Lock-free fast path for per-call checks. `false` while the fence is down.
     may_be_up: AtomicBool,
-    known: Mutex<Known>,
+    known: Mutex<FenceState>,
     /// Notified when the fence is raised, to close open connections.
     raised: Arc<Notify>,
     changed: Notify,
 }
 
 #[derive(Default)]
-struct Known {
+struct FenceState {
     /// The drill and expiry time of the raised fence.
     up: Option<(DrillId, Duration)>,
     /// All drills up to this id have ended.
@@ -68,7 +68,7 @@ struct Known {
 impl Fence {
     /// Creates a lowered fence. `now` is this node's local clock.
     pub fn new(now: Stopwatch) -> Self {
-        let shared = Shared {
+        let shared = FenceShared {
             now,
             applied: OnceLock::new(),
             may_be_up: AtomicBool::new(false),
@@ -86,7 +86,7 @@ impl Fence {
         let _ = self.shared.applied.set(Box::new(applied));
     }
 
-    fn known(&self) -> MutexGuard<'_, Known> {
+    fn known(&self) -> MutexGuard<'_, FenceState> {
         // Poisoning is harmless: no code panics midway under this lock.
         self.shared.known.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -124,7 +124,7 @@ impl Fence {
         let mut known = self.known();
         known.over = known.over.max(drill.0);
         if known.up.is_some_and(|(up, _)| up <= drill) {
-            self.take_down(&mut known, applied);
+            self.lift_locked(&mut known, applied);
         }
     }
 
@@ -136,11 +136,11 @@ impl Fence {
         let applied = self.shared.applied.get().and_then(|applied| applied());
         let mut known = self.known();
         if known.up == Some(up) {
-            self.take_down(&mut known, applied);
+            self.lift_locked(&mut known, applied);
         }
     }
 
-    fn take_down(&self, known: &mut Known, applied: Option<LogId>) {
+    fn lift_locked(&self, known: &mut FenceState, applied: Option<LogId>) {
         if let Some((drill, _)) = known.up.take() {
             known.cut_off = Some((drill, applied));
             self.shared.may_be_up.store(false, Ordering::Release);

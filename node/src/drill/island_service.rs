@@ -41,12 +41,12 @@ pub fn measure(
         if let Record::Contact(record) = &logged.record
             && let Some(wait) = ended_wait(drill, record)
         {
-            note_wait(&mut service, &record.queue, wait);
+            record_wait(&mut service, &record.queue, wait);
         }
     }
     for contact in tables.contacts().filter(|contact| contact.is_customer(island.version())) {
         if let Some(wait) = wait_during(drill, contact, now) {
-            note_wait(&mut service, tables.queue(contact.queue).id(), wait);
+            record_wait(&mut service, tables.queue(contact.queue).id(), wait);
         }
     }
     service
@@ -71,7 +71,7 @@ fn ended_wait(drill: &Drill, record: &ContactRecord) -> Option<Millis> {
     (is_inbound && ended >= drill.started).then(|| ended.since(record.entered_queue))
 }
 
-fn note_wait(service: &mut DrillServiceResponse, queue: &QueueId, wait: Millis) {
+fn record_wait(service: &mut DrillServiceResponse, queue: &QueueId, wait: Millis) {
     if wait.0 > service.longest_wait_ms {
         service.longest_wait_ms = wait.0;
         queue.as_str().clone_into(&mut service.longest_wait_queue);
@@ -80,7 +80,7 @@ fn note_wait(service: &mut DrillServiceResponse, queue: &QueueId, wait: Millis) 
 
 /// Returns the stop rule that the cluster and the drilled site's `islands` break together, as the reason for an abort.
 /// `longest` is the longest current wait in the cluster.
-pub fn broken_rule(
+pub fn violated_stop_rule(
     drill: &Drill,
     mut longest: Option<(QueueId, Millis)>,
     islands: &[DrillServiceResponse],

@@ -27,7 +27,7 @@ use crate::raft::LogId;
 
 /// A drill transition observed in the log.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum DrillNews {
+pub enum DrillTransition {
     /// The simulated loss of a site has started.
     Begun {
         drill: DrillId,
@@ -40,7 +40,7 @@ pub enum DrillNews {
     Over { drill: DrillId, applied: Option<LogId> },
 }
 
-impl DrillNews {
+impl DrillTransition {
     /// Extracts the transition from an event, or returns `None` for other events.
     pub fn of(event: &Event, applied: LogId) -> Option<Self> {
         match event {

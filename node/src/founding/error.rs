@@ -10,7 +10,7 @@ use language::tr;
 
 #[derive(Debug, thiserror::Error)]
 #[error("{}", self.line())]
-pub enum FoundingError {
+pub enum BootstrapError {
     Plan(#[from] ConfigError),
     /// An identity cannot be created or written.
     Identity(#[from] IdentityError),
@@ -24,7 +24,7 @@ pub enum FoundingError {
     },
 }
 
-impl Explain for FoundingError {
+impl Explain for BootstrapError {
     fn explain(&self) -> Explanation {
         match self {
             Self::Plan(error) => error.explain(),

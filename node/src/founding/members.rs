@@ -5,37 +5,41 @@ use acd::ids::NodeId;
 use serde::{Deserialize, Serialize};
 use toml::Spanned;
 
-use super::Founder;
+use super::InitialMember;
 use crate::config::{ConfigError, Source};
 use crate::identity::parse_hex;
 
 #[derive(Serialize)]
-pub(crate) struct MemberToWrite<'a> {
+pub(crate) struct MemberTomlRef<'a> {
     node: u64,
     site: &'a str,
     address: &'a str,
     incarnation: String,
 }
 
-impl<'a> MemberToWrite<'a> {
+impl<'a> MemberTomlRef<'a> {
     pub(crate) fn new(node: u64, site: &'a str, address: &'a str, incarnation: u128) -> Self {
-        Self { node, site, address, incarnation: number_to_write(incarnation) }
+        Self { node, site, address, incarnation: format_hex_id(incarnation) }
     }
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct WrittenMember {
+pub(crate) struct MemberToml {
     pub(crate) node: Spanned<u64>,
     site: Spanned<String>,
     address: Spanned<String>,
     incarnation: Spanned<String>,
 }
 
-impl WrittenMember {
+impl MemberToml {
     /// Validates the member. `remedy` is the repair advice included in errors.
-    pub(crate) fn read(&self, source: &Source<'_>, remedy: &str) -> Result<Founder, ConfigError> {
-        Ok(Founder {
+    pub(crate) fn read(
+        &self,
+        source: &Source<'_>,
+        remedy: &str,
+    ) -> Result<InitialMember, ConfigError> {
+        Ok(InitialMember {
             node: NodeId(*self.node.as_ref()),
             site: source.site(&self.site)?,
             address: source.address("address", &self.address, false)?,
@@ -45,7 +49,7 @@ impl WrittenMember {
 }
 
 /// Formats a 128-bit id as 32 hex digits.
-pub(crate) fn number_to_write(number: u128) -> String {
+pub(crate) fn format_hex_id(number: u128) -> String {
     format!("{number:032x}")
 }
 

@@ -1,8 +1,8 @@
 //! Bootstraps a cluster of one or more nodes.
 //!
-//! A [`Plan`] lists the members and their sites. [`Founded::from_plan`] generates everything else:
+//! A [`Plan`] lists the members and their sites. [`NewCluster::from_plan`] generates everything else:
 //! the cluster id and CA, each node's id, disk incarnation and identity, and an identity for the
-//! first operator. [`Founded::write`] writes one directory per node, to be copied to its machine:
+//! first operator. [`NewCluster::write`] writes one directory per node, to be copied to its machine:
 //!
 //! ```text
 //! ca.pem                     the CA certificate and key, which can impersonate any principal
@@ -27,11 +27,11 @@ use std::io;
 use std::path::Path;
 
 use acd::ids::NodeId;
-pub use error::FoundingError;
-pub(crate) use members::{MemberToWrite, WrittenMember, number_to_write, read_number};
+pub use error::BootstrapError;
+pub(crate) use members::{MemberToml, MemberTomlRef, format_hex_id, read_number};
 pub use plan::{Plan, PlannedNode, VOTERS_MAX};
 use rand::{Rng, RngExt};
-pub use record::{Founder, Founding};
+pub use record::{BootstrapConfig, InitialMember};
 
 use crate::config::NodeConfig;
 use crate::folder;
@@ -50,7 +50,7 @@ pub const OPERATOR_FILE: &str = "operator.identity";
 /// File name of the bootstrap configuration, present until the bootstrap is complete.
 pub const FOUNDING_FILE: &str = "founding.toml";
 /// The name to which `founding.toml` is renamed after the bootstrap.
-pub const FOUNDED_FILE: &str = "founding.done.toml";
+pub const BOOTSTRAP_DONE_FILE: &str = "founding.done.toml";
 
 /// Validity periods of the certificates issued at bootstrap.
 #[derive(Clone, Copy, Debug)]
@@ -70,8 +70,8 @@ impl From<Validity> for Terms {
 
 /// A new cluster before its first start.
 #[derive(Debug)]
-pub struct Founded {
-    pub founding: Founding,
+pub struct NewCluster {
+    pub founding: BootstrapConfig,
     pub authority: Authority,
     /// The configuration and identity of each node, in id order starting at 1.
     pub nodes: Vec<(NodeConfig, Identity)>,
@@ -80,13 +80,13 @@ pub struct Founded {
     pub operator: Identity,
 }
 
-impl Founded {
+impl NewCluster {
     /// Generates a cluster from a plan. Ids come from `rng`, and keys from system entropy.
     pub fn from_plan(
         plan: &Plan,
         terms: impl Into<Terms>,
         rng: &mut (impl Rng + ?Sized),
-    ) -> Result<Self, FoundingError> {
+    ) -> Result<Self, BootstrapError> {
         let Terms { nodes: of_nodes, others: validity } = terms.into();
         let cluster = ClusterId(rng.random());
         let authority = Authority::create(cluster, validity, rng)?;
@@ -94,7 +94,7 @@ impl Founded {
         let mut nodes = Vec::new();
         for (number, planned) in (1..).zip(&plan.nodes) {
             let node = NodeId(number);
-            members.push(Founder {
+            members.push(InitialMember {
                 node,
                 site: planned.site.clone(),
                 address: planned.address.clone(),
@@ -115,7 +115,7 @@ impl Founded {
             .iter()
             .map(|(config, _)| authority.issue_p256_to_node(config.node, of_nodes, rng))
             .collect::<Result<_, _>>()?;
-        let founding = Founding {
+        let founding = BootstrapConfig {
             cluster,
             name: plan.cluster.clone(),
             admin: plan.admin.clone(),
@@ -127,11 +127,11 @@ impl Founded {
 
     /// Writes all files into a directory accessible only to its owner, creating it if necessary.
     ///
-    /// Returns [`FoundingError::NotEmpty`] if the directory is not empty. Files written before an
+    /// Returns [`BootstrapError::NotEmpty`] if the directory is not empty. Files written before an
     /// error are not removed.
-    pub fn write(&self, folder: &Path) -> Result<(), FoundingError> {
-        let failed = |path: &Path, error| FoundingError::Folder { path: path.to_owned(), error };
-        make_empty_folder(folder)?;
+    pub fn write(&self, folder: &Path) -> Result<(), BootstrapError> {
+        let failed = |path: &Path, error| BootstrapError::Folder { path: path.to_owned(), error };
+        create_empty_dir(folder)?;
         self.authority.save(&folder.join("ca.pem"))?;
         self.write_operator(folder)?;
         for ((config, identity), p256) in self.nodes.iter().zip(&self.p256) {
@@ -144,9 +144,9 @@ impl Founded {
 
     /// Writes all files, including the CA key, into the directory of a single-node cluster.
     ///
-    /// Fails in the same cases as [`Founded::write`].
-    pub fn write_alone(&self, folder: &Path) -> Result<(), FoundingError> {
-        make_empty_folder(folder)?;
+    /// Fails in the same cases as [`NewCluster::write`].
+    pub fn write_alone(&self, folder: &Path) -> Result<(), BootstrapError> {
+        create_empty_dir(folder)?;
         self.authority.save(&folder.join(AUTHORITY_FILE))?;
         self.write_operator(folder)?;
         for ((config, identity), p256) in self.nodes.iter().zip(&self.p256) {
@@ -155,7 +155,7 @@ impl Founded {
         Ok(())
     }
 
-    fn write_operator(&self, folder: &Path) -> Result<(), FoundingError> {
+    fn write_operator(&self, folder: &Path) -> Result<(), BootstrapError> {
         let nodes = self.founding.members.iter().map(|member| member.address.clone());
         let nodes: Vec<_> = nodes.collect();
         Ok(self.operator.save_with_endpoints(&folder.join(OPERATOR_FILE), &nodes)?)
@@ -166,7 +166,7 @@ impl Founded {
         folder: &Path,
         config: &NodeConfig,
         [identity, p256]: [&Identity; 2],
-    ) -> Result<(), FoundingError> {
+    ) -> Result<(), BootstrapError> {
         identity.save(&folder.join(IDENTITY_FILE))?;
         p256.save(&folder.join(P256_FILE))?;
         write_private(&folder.join(FOUNDING_FILE), self.founding.to_toml().as_bytes())?;
@@ -174,12 +174,12 @@ impl Founded {
     }
 }
 
-fn make_empty_folder(path: &Path) -> Result<(), FoundingError> {
-    let failed = |error| FoundingError::Folder { path: path.to_owned(), error };
+fn create_empty_dir(path: &Path) -> Result<(), BootstrapError> {
+    let failed = |error| BootstrapError::Folder { path: path.to_owned(), error };
     folder::make(path).map_err(failed)?;
     match folder::is_empty(path, &[]).map_err(failed)? {
         true => Ok(()),
-        false => Err(FoundingError::NotEmpty { path: path.to_owned() }),
+        false => Err(BootstrapError::NotEmpty { path: path.to_owned() }),
     }
 }
 
@@ -188,7 +188,7 @@ fn make_empty_folder(path: &Path) -> Result<(), FoundingError> {
 /// From then on, an empty log means a lost disk rather than a new cluster, which keeps the node
 /// from voting twice. Must be called once the node has applied all bootstrap entries.
 pub fn close(folder: &Path) -> io::Result<()> {
-    match fs::rename(folder.join(FOUNDING_FILE), folder.join(FOUNDED_FILE)) {
+    match fs::rename(folder.join(FOUNDING_FILE), folder.join(BOOTSTRAP_DONE_FILE)) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
         _ => fs::File::open(folder)?.sync_all(),
     }

@@ -59,12 +59,12 @@ struct Written {
     profile: Profile,
     #[serde(default)]
     replay: bool,
-    nodes: Spanned<Vec<WrittenNode>>,
+    nodes: Spanned<Vec<PlanNodeToml>>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct WrittenNode {
+struct PlanNodeToml {
     site: Spanned<String>,
     address: Spanned<String>,
     listen: Option<Spanned<String>>,

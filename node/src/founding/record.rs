@@ -10,14 +10,14 @@ use language::tr;
 use serde::{Deserialize, Serialize};
 use toml::Spanned;
 
-use super::members::{MemberToWrite, WrittenMember, read_number};
+use super::members::{MemberToml, MemberTomlRef, read_number};
 use crate::config::{ConfigError, Source, read_file};
 use crate::identity::ClusterId;
 use crate::raft::Member;
 
 /// A cluster's bootstrap configuration, identical on all initial members.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Founding {
+pub struct BootstrapConfig {
     pub cluster: ClusterId,
     /// The cluster's display name.
     pub name: Label,
@@ -26,11 +26,11 @@ pub struct Founding {
     /// Whether clients control log time.
     pub replay: bool,
     /// The initial members, with consecutive ids starting at 1.
-    pub members: Vec<Founder>,
+    pub members: Vec<InitialMember>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Founder {
+pub struct InitialMember {
     pub node: NodeId,
     pub site: SiteId,
     /// The address advertised to other nodes and clients, as `host:port`.
@@ -40,12 +40,12 @@ pub struct Founder {
 }
 
 #[derive(Serialize)]
-struct ToWrite<'a> {
+struct BootstrapTomlRef<'a> {
     cluster: String,
     name: &'a str,
     admin: &'a str,
     replay: bool,
-    members: Vec<MemberToWrite<'a>>,
+    members: Vec<MemberTomlRef<'a>>,
 }
 
 #[derive(Deserialize)]
@@ -55,10 +55,10 @@ struct Written {
     name: Spanned<String>,
     admin: Spanned<String>,
     replay: bool,
-    members: Vec<WrittenMember>,
+    members: Vec<MemberToml>,
 }
 
-impl Founder {
+impl InitialMember {
     /// Returns the node's id and Raft membership entry.
     pub fn to_member(&self) -> (u64, Member) {
         let Self { node, site, address, incarnation } = self;
@@ -67,14 +67,14 @@ impl Founder {
     }
 }
 
-impl Founding {
-    pub fn member(&self, node: NodeId) -> Option<&Founder> {
+impl BootstrapConfig {
+    pub fn member(&self, node: NodeId) -> Option<&InitialMember> {
         self.members.iter().find(|member| member.node == node)
     }
 
     /// Returns the initial Raft membership.
     pub fn raft_members(&self) -> BTreeMap<u64, Member> {
-        self.members.iter().map(Founder::to_member).collect()
+        self.members.iter().map(InitialMember::to_member).collect()
     }
 
     /// Returns the log's first command, which creates the first site and node 1. The remaining
@@ -96,10 +96,10 @@ impl Founding {
     /// Serialises the configuration as `founding.toml`.
     pub fn to_toml(&self) -> String {
         let members = self.members.iter().map(|member| {
-            let Founder { node, site, address, incarnation } = member;
-            MemberToWrite::new(node.0, site.as_str(), address, *incarnation)
+            let InitialMember { node, site, address, incarnation } = member;
+            MemberTomlRef::new(node.0, site.as_str(), address, *incarnation)
         });
-        let record = ToWrite {
+        let record = BootstrapTomlRef {
             cluster: self.cluster.to_string(),
             name: self.name.as_str(),
             admin: self.admin.as_str(),

@@ -44,7 +44,7 @@ impl Authority {
         rng: &mut (impl Rng + ?Sized),
     ) -> Result<Self, IdentityError> {
         let key = KeyPair::generate_for(&PKCS_ED25519)?;
-        let mut params = authority_params(cluster);
+        let mut params = ca_params(cluster);
         (params.not_before, params.not_after) = validity.bounds()?;
         params.serial_number = Some(SerialNumber::from_slice(&serial(rng.random()).to_be_bytes()));
         let certificate = params.self_signed(&key)?.der().clone();
@@ -78,7 +78,7 @@ impl Authority {
         validity: Validity,
         rng: &mut (impl Rng + ?Sized),
     ) -> Result<Identity, IdentityError> {
-        let key = NewKey::generate_of(KeyKind::P256)?;
+        let key = NewKey::generate_with_kind(KeyKind::P256)?;
         self.issue(&key, &Subject::Node(node), validity, rng)
     }
 
@@ -93,7 +93,7 @@ impl Authority {
         validity: Validity,
         rng: &mut (impl Rng + ?Sized),
     ) -> Result<Identity, IdentityError> {
-        let key = NewKey::generate_of(KeyKind::P256)?;
+        let key = NewKey::generate_with_kind(KeyKind::P256)?;
         self.issue(&key, &Subject::Client(principal.clone()), validity, rng)
     }
 
@@ -158,7 +158,7 @@ impl Authority {
         params.serial_number = Some(SerialNumber::from_slice(&serial.to_be_bytes()));
         params.distinguished_name = common_name(principal.as_str());
         params.subject_alt_names =
-            vec![SanType::URI(ascii(names::uri_text(self.cluster, &principal)))];
+            vec![SanType::URI(ascii(names::spiffe_uri(self.cluster, &principal)))];
         params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
         params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ClientAuth];
         params.use_authority_key_identifier_extension = true;
@@ -168,9 +168,10 @@ impl Authority {
             }
             Subject::Client(_) => {}
             Subject::Node(node) => {
-                for name in
-                    [names::dns_text(self.cluster, *node), names::any_node_text(self.cluster)]
-                {
+                for name in [
+                    names::node_dns_name(self.cluster, *node),
+                    names::shared_dns_name(self.cluster),
+                ] {
                     params.subject_alt_names.push(SanType::DnsName(ascii(name)));
                 }
                 params.extended_key_usages.push(ExtendedKeyUsagePurpose::ServerAuth);
@@ -226,24 +227,24 @@ impl Authority {
         if !key.subject_public_key_info().ends_with(anchor.subject_public_key_info.as_ref()) {
             return Err(malformed("its key does not belong to its certificate"));
         }
-        let cluster = cluster_of(anchor.subject.as_ref());
+        let cluster = cluster_from_subject(anchor.subject.as_ref());
         let cluster = cluster.ok_or_else(|| malformed("it is no cluster's authority"))?;
-        Ok(Self { cluster, certificate, issuer: Issuer::new(authority_params(cluster), key) })
+        Ok(Self { cluster, certificate, issuer: Issuer::new(ca_params(cluster), key) })
     }
 }
 
 /// Returns the cluster id in a CA certificate, or `None` for any other certificate. Does not verify
 /// the certificate.
 pub fn authority_cluster(certificate: &CertificateDer<'_>) -> Option<ClusterId> {
-    cluster_of(anchor_from_trusted_cert(certificate).ok()?.subject.as_ref())
+    cluster_from_subject(anchor_from_trusted_cert(certificate).ok()?.subject.as_ref())
 }
 
-fn authority_name(cluster: ClusterId) -> String {
+fn ca_name(cluster: ClusterId) -> String {
     format!("{AUTHORITY}{cluster}")
 }
 
 /// Extracts the cluster id from the end of a CA's encoded subject.
-fn cluster_of(subject: &[u8]) -> Option<ClusterId> {
+fn cluster_from_subject(subject: &[u8]) -> Option<ClusterId> {
     let at = subject.len().checked_sub(CLUSTER_DIGITS)?;
     let (before, digits) = subject.split_at(at);
     let digits = before.ends_with(AUTHORITY.as_bytes()).then_some(digits)?;
@@ -252,9 +253,9 @@ fn cluster_of(subject: &[u8]) -> Option<ClusterId> {
 
 /// Returns the CA certificate's parameters, without validity and serial number. They are
 /// deterministic, so issuing does not need to parse the stored certificate.
-fn authority_params(cluster: ClusterId) -> CertificateParams {
+fn ca_params(cluster: ClusterId) -> CertificateParams {
     let mut params = CertificateParams::default();
-    params.distinguished_name = common_name(&authority_name(cluster));
+    params.distinguished_name = common_name(&ca_name(cluster));
     params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
     params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
     params

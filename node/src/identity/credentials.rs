@@ -88,7 +88,7 @@ impl Credentials {
     /// # Errors
     ///
     /// Returns [`IdentityError::Crypto`] if the TLS configuration cannot be built.
-    pub fn and_p256(mut self, p256: Option<Identity>) -> Result<Self, IdentityError> {
+    pub fn with_p256(mut self, p256: Option<Identity>) -> Result<Self, IdentityError> {
         self.kinds = &[KeyKind::Ed25519, KeyKind::P256];
         if let Some(p256) = p256 {
             self.replace(p256)?;

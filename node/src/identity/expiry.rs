@@ -86,7 +86,9 @@ pub fn expiries(
     for holder in centre.holders() {
         for old in holder.certificates.iter().filter(|listed| listed.expires < until) {
             let mut others = holder.certificates.iter();
-            if !others.any(|new| replaces((new.issued, new.expires), (old.issued, old.expires))) {
+            if !others
+                .any(|new| is_replacement((new.issued, new.expires), (old.issued, old.expires)))
+            {
                 add(CredentialKind::Certificate, &holder.id, old.expires);
             }
         }
@@ -116,7 +118,7 @@ pub fn expiries(
 
 /// Whether a certificate counts as the replacement of another: it was issued during the other's warning period, and
 /// outlasts it. A certificate issued earlier may belong to a second machine. Both are (issued, expires).
-fn replaces(new: (LogTime, LogTime), old: (LogTime, LogTime)) -> bool {
+fn is_replacement(new: (LogTime, LogTime), old: (LogTime, LogTime)) -> bool {
     new.0 > old.0 && new.0.plus(CERTIFICATE_LEFT_MIN) >= old.1 && new.1 > old.1
 }
 
@@ -184,11 +186,11 @@ mod tests {
     #[test]
     fn only_a_certificate_issued_during_the_warning_is_a_replacement() {
         let old = (day(0), day(365));
-        assert!(replaces((day(350), day(715)), old));
-        assert!(replaces((day(400), day(765)), old));
-        assert!(!replaces((day(100), day(465)), old), "it may be a second machine's");
-        assert!(!replaces((day(350), day(360)), old));
-        assert!(!replaces(old, old));
+        assert!(is_replacement((day(350), day(715)), old));
+        assert!(is_replacement((day(400), day(765)), old));
+        assert!(!is_replacement((day(100), day(465)), old), "it may be a second machine's");
+        assert!(!is_replacement((day(350), day(360)), old));
+        assert!(!is_replacement(old, old));
     }
 
     #[test]

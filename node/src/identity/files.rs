@@ -267,14 +267,14 @@ pub fn read_private(path: &Path) -> Result<Vec<u8>, IdentityError> {
 
 /// Atomically and durably writes a file readable only by its owner.
 pub fn write_private(path: &Path, bytes: &[u8]) -> Result<(), IdentityError> {
-    replace(path, bytes).map_err(|error| IdentityError::File {
+    replace_file(path, bytes).map_err(|error| IdentityError::File {
         path: path.to_owned(),
         tried: "written",
         error,
     })
 }
 
-fn replace(path: &Path, bytes: &[u8]) -> io::Result<()> {
+fn replace_file(path: &Path, bytes: &[u8]) -> io::Result<()> {
     let folder = match path.parent() {
         Some(folder) if !folder.as_os_str().is_empty() => folder.to_owned(),
         _ => PathBuf::from("."),

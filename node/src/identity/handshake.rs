@@ -6,7 +6,7 @@ use rustls::{AlertDescription, CertificateError, Error, OtherError};
 
 use super::ClusterId;
 use super::files::written;
-use super::pin::AuthorityOf;
+use super::pin::ForeignCa;
 use crate::explain::{Explain, Explanation};
 
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -20,7 +20,7 @@ pub enum HandshakeError {
         theirs: ClusterId,
     },
     /// The peer is not the node that was dialled.
-    OtherName {
+    NameMismatch {
         dialled: String,
         shown: String,
     },
@@ -34,7 +34,7 @@ pub enum HandshakeError {
         over: bool,
     },
     /// The peer does not support TLS 1.3, or does not use TLS.
-    OtherProtocol,
+    ProtocolMismatch,
     /// The peer rejected the handshake.
     Refused {
         reason: &'static str,
@@ -52,35 +52,37 @@ impl HandshakeError {
     /// (RFC 8446, section 4.6.2).
     pub fn of(error: &io::Error) -> Self {
         match error.get_ref().and_then(|inner| inner.downcast_ref::<Error>()) {
-            Some(inner) => Self::of_tls(inner),
+            Some(inner) => Self::classify_tls_error(inner),
             None => Self::Broken { reason: error.to_string() },
         }
     }
 
-    fn of_tls(error: &Error) -> Self {
+    fn classify_tls_error(error: &Error) -> Self {
         match error {
             Error::NoCertificatesPresented => Self::Nameless,
-            Error::InvalidCertificate(error) => Self::of_certificate(error),
-            Error::PeerIncompatible(_) | Error::InvalidMessage(_) => Self::OtherProtocol,
-            Error::AlertReceived(alert) => Self::of_alert(*alert),
+            Error::InvalidCertificate(error) => Self::classify_certificate_error(error),
+            Error::PeerIncompatible(_) | Error::InvalidMessage(_) => Self::ProtocolMismatch,
+            Error::AlertReceived(alert) => Self::classify_alert(*alert),
             other => Self::Broken { reason: other.to_string() },
         }
     }
 
-    fn of_certificate(error: &CertificateError) -> Self {
+    fn classify_certificate_error(error: &CertificateError) -> Self {
         let unknown = || "an unknown time".to_owned();
         match error {
             CertificateError::UnknownIssuer | CertificateError::BadSignature => {
                 Self::OtherAuthority
             }
-            CertificateError::NotValidForNameContext { expected, presented } => Self::OtherName {
-                dialled: expected.to_str().into_owned(),
-                shown: if presented.is_empty() {
-                    "no server".to_owned()
-                } else {
-                    presented.join(", ")
-                },
-            },
+            CertificateError::NotValidForNameContext { expected, presented } => {
+                Self::NameMismatch {
+                    dialled: expected.to_str().into_owned(),
+                    shown: if presented.is_empty() {
+                        "no server".to_owned()
+                    } else {
+                        presented.join(", ")
+                    },
+                }
+            }
             CertificateError::ExpiredContext { time, not_after } => {
                 Self::OutOfDate { limit: written(*not_after), now: written(*time), over: true }
             }
@@ -94,14 +96,14 @@ impl HandshakeError {
                 Self::OutOfDate { limit: unknown(), now: unknown(), over: false }
             }
             CertificateError::Other(OtherError(other)) => match other.downcast_ref() {
-                Some(AuthorityOf(theirs)) => Self::OtherCluster { theirs: *theirs },
+                Some(ForeignCa(theirs)) => Self::OtherCluster { theirs: *theirs },
                 None => Self::Broken { reason: other.to_string() },
             },
             other => Self::Broken { reason: other.to_string() },
         }
     }
 
-    fn of_alert(alert: AlertDescription) -> Self {
+    fn classify_alert(alert: AlertDescription) -> Self {
         let reason = match alert {
             AlertDescription::UnknownCA | AlertDescription::DecryptError => {
                 "it takes this certificate for one of another cluster"
@@ -145,7 +147,7 @@ impl Explain for HandshakeError {
                 format!("it is of cluster {theirs}"),
                 "check its address",
             ),
-            Self::OtherName { dialled, shown } => Explanation::new(
+            Self::NameMismatch { dialled, shown } => Explanation::new(
                 "E-PEER-OTHER",
                 what,
                 format!("{dialled} was dialled and {shown} answered"),
@@ -160,7 +162,7 @@ impl Explain for HandshakeError {
                 ),
                 "correct the clock that is wrong, else issue it a new identity",
             ),
-            Self::OtherProtocol => Explanation::new(
+            Self::ProtocolMismatch => Explanation::new(
                 "E-PEER-PROTOCOL",
                 what,
                 "it does not speak TLS 1.3",

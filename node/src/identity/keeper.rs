@@ -6,7 +6,7 @@ use super::files::Identity;
 
 /// Stores a node's identities and, on voters, the CA key. Each method blocks for one read or
 /// durable write of a small file.
-pub trait Keeper: Send + Sync + 'static {
+pub trait SecretStore: Send + Sync + 'static {
     /// Returns the CA, if this node has its key.
     ///
     /// # Errors

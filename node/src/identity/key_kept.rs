@@ -3,16 +3,16 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use super::keeper::Keeper;
+use super::keeper::SecretStore;
 
 /// Whether this node held the CA key when last checked. Reported to peers so that the last copy is
 /// never deleted. Shared between clones.
 #[derive(Clone, Debug)]
-pub struct KeyKept(Arc<AtomicBool>);
+pub struct CaKeyPresence(Arc<AtomicBool>);
 
-impl KeyKept {
+impl CaKeyPresence {
     /// Performs the initial check at startup. Reads a small file.
-    pub fn look(keeper: &dyn Keeper) -> Self {
+    pub fn look(keeper: &dyn SecretStore) -> Self {
         Self(Arc::new(AtomicBool::new(matches!(keeper.authority(), Ok(Some(_))))))
     }
 
@@ -20,7 +20,7 @@ impl KeyKept {
         self.0.load(Ordering::Relaxed)
     }
 
-    pub(crate) fn is_now(&self, kept: bool) {
+    pub(crate) fn set_present(&self, kept: bool) {
         self.0.store(kept, Ordering::Relaxed);
     }
 }

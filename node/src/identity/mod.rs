@@ -46,12 +46,12 @@ pub use error::IdentityError;
 pub use expiry::{CredentialKind, Expiry, HttpsReports, expiries, utc_date};
 pub use files::{Identity, read_private, write_private};
 pub use handshake::HandshakeError;
-pub use keeper::Keeper;
-pub use key_kept::KeyKept;
+pub use keeper::SecretStore;
+pub use key_kept::CaKeyPresence;
 pub use key_kind::KeyKind;
 pub use names::{ClusterId, Signed, join_name, node_name, principal_of};
 pub(crate) use names::{is_join_name, node_of, node_principal, parse_hex};
-pub(crate) use outside::outside_config;
+pub(crate) use outside::external_tls_config;
 #[cfg(test)]
 pub(crate) use outside::trusting;
 pub use request::{NewKey, SigningRequest, Subject, fingerprint, sha256};

@@ -51,22 +51,22 @@ impl fmt::Debug for ClusterId {
 /// The text is not 32 lower-case hex digits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("expected 32 hex digits in lower case")]
-pub struct NotHex;
+pub struct ParseHexError;
 
 /// Parses exactly 32 lower-case hex digits. The form is canonical, so ids can be compared as
 /// strings.
-pub(crate) fn parse_hex(text: &str) -> Result<u128, NotHex> {
+pub(crate) fn parse_hex(text: &str) -> Result<u128, ParseHexError> {
     let digit = |b: u8| b.is_ascii_digit() || (b'a'..=b'f').contains(&b);
     if text.len() != 32 || !text.bytes().all(digit) {
-        return Err(NotHex);
+        return Err(ParseHexError);
     }
-    u128::from_str_radix(text, 16).map_err(|_| NotHex)
+    u128::from_str_radix(text, 16).map_err(|_| ParseHexError)
 }
 
 impl FromStr for ClusterId {
-    type Err = NotHex;
+    type Err = ParseHexError;
 
-    fn from_str(text: &str) -> Result<Self, NotHex> {
+    fn from_str(text: &str) -> Result<Self, ParseHexError> {
         parse_hex(text).map(Self)
     }
 }
@@ -83,12 +83,12 @@ pub(crate) fn node_of(principal: &PrincipalId) -> Option<NodeId> {
     (number.to_string() == digits).then_some(NodeId(number))
 }
 
-pub(super) fn dns_text(cluster: ClusterId, node: NodeId) -> String {
+pub(super) fn node_dns_name(cluster: ClusterId, node: NodeId) -> String {
     format!("node-{}.{cluster}.{DOMAIN}", node.0)
 }
 
 /// Returns the DNS name shared by all nodes of the cluster.
-pub(super) fn any_node_text(cluster: ClusterId) -> String {
+pub(super) fn shared_dns_name(cluster: ClusterId) -> String {
     format!("nodes.{cluster}.{DOMAIN}")
 }
 
@@ -98,10 +98,10 @@ pub(super) fn any_node_text(cluster: ClusterId) -> String {
 /// separate port would need a second address in every token and firewall, and without a dedicated
 /// name, unauthenticated clients could speak HTTP/2 to every node.
 pub fn join_name(cluster: ClusterId) -> ServerName<'static> {
-    ServerName::DnsName(DnsName::try_from(join_text(cluster)).expect("a DNS name"))
+    ServerName::DnsName(DnsName::try_from(join_dns_name(cluster)).expect("a DNS name"))
 }
 
-fn join_text(cluster: ClusterId) -> String {
+fn join_dns_name(cluster: ClusterId) -> String {
     format!("{JOIN}{cluster}.{DOMAIN}")
 }
 
@@ -144,11 +144,11 @@ impl Signed {
 pub fn node_name(cluster: ClusterId, node: NodeId) -> ServerName<'static> {
     // Always valid: labels hold only letters, digits and inner hyphens, and have at most 32
     // characters.
-    let name = DnsName::try_from(dns_text(cluster, node)).expect("a DNS name");
+    let name = DnsName::try_from(node_dns_name(cluster, node)).expect("a DNS name");
     ServerName::DnsName(name)
 }
 
-pub(super) fn uri_text(cluster: ClusterId, principal: &PrincipalId) -> String {
+pub(super) fn spiffe_uri(cluster: ClusterId, principal: &PrincipalId) -> String {
     format!("spiffe://{cluster}.{DOMAIN}/principal/{principal}")
 }
 
@@ -202,7 +202,7 @@ mod tests {
         let long = format!("{}.", "9".repeat(62));
         for slug in ["a", "0", "a.", "a-", "a_", "a..b", "a.-.b", "node-3", "x.y_z-", &long] {
             let principal = PrincipalId::new(slug).unwrap();
-            let uri = uri_text(cluster, &principal);
+            let uri = spiffe_uri(cluster, &principal);
             assert_eq!(parse_uri(&uri), Some((cluster, principal)), "{uri}");
         }
     }

@@ -9,18 +9,18 @@ use rustls::pki_types::pem::PemObject;
 use rustls::version::{TLS12, TLS13};
 use rustls::{ClientConfig, RootCertStore};
 
-use super::tls::{SeamTime, provider};
+use super::tls::{WallClockProvider, provider};
 use crate::seams::WallClock;
 
 /// Locations of the system CA bundle on Debian, Fedora, SUSE and Alpine.
-const FILES: [&str; 4] = [
+const CA_BUNDLE_PATHS: [&str; 4] = [
     "/etc/ssl/certs/ca-certificates.crt",
     "/etc/pki/tls/certs/ca-bundle.crt",
     "/etc/ssl/ca-bundle.pem",
     "/etc/ssl/cert.pem",
 ];
 /// Environment variable that overrides the CA bundle, as in OpenSSL.
-const VARIABLE: &str = "SSL_CERT_FILE";
+const CA_BUNDLE_ENV: &str = "SSL_CERT_FILE";
 
 /// Builds an HTTP/1.1 client configuration that trusts the system's CAs. Blocks to read the CA
 /// bundle.
@@ -28,9 +28,10 @@ const VARIABLE: &str = "SSL_CERT_FILE";
 /// # Errors
 ///
 /// Returns a human-readable message if the bundle is missing or has no usable certificates.
-pub fn outside_config(clock: Arc<dyn WallClock>) -> Result<Arc<ClientConfig>, String> {
-    let named = env::var_os(VARIABLE).map(PathBuf::from);
-    let file = named.or_else(|| FILES.iter().map(PathBuf::from).find(|file| file.is_file()));
+pub fn external_tls_config(clock: Arc<dyn WallClock>) -> Result<Arc<ClientConfig>, String> {
+    let named = env::var_os(CA_BUNDLE_ENV).map(PathBuf::from);
+    let file =
+        named.or_else(|| CA_BUNDLE_PATHS.iter().map(PathBuf::from).find(|file| file.is_file()));
     let file = file.ok_or("this machine trusts no authority: install ca-certificates")?;
     let wrong = |why: &dyn std::fmt::Display| format!("{}: {why}", file.display());
     let all = CertificateDer::pem_file_iter(&file).and_then(Iterator::collect::<Result<Vec<_>, _>>);
@@ -48,7 +49,7 @@ pub fn trusting(
     roots: RootCertStore,
     clock: Arc<dyn WallClock>,
 ) -> Result<Arc<ClientConfig>, rustls::Error> {
-    let config = ClientConfig::builder_with_details(provider(), Arc::new(SeamTime(clock)));
+    let config = ClientConfig::builder_with_details(provider(), Arc::new(WallClockProvider(clock)));
     let config = config.with_protocol_versions(&[&TLS13, &TLS12])?;
     let mut config = config.with_root_certificates(roots).with_no_client_auth();
     config.alpn_protocols = vec![b"http/1.1".to_vec()];

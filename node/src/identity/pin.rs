@@ -16,23 +16,23 @@ use super::request::sha256;
 /// The peer presented another cluster's CA.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the authority is of cluster {0}")]
-pub(super) struct AuthorityOf(pub ClusterId);
+pub(super) struct ForeignCa(pub ClusterId);
 
 /// Accepts any node of a cluster that presents a CA certificate with the pinned SHA-256 hash.
 #[derive(Clone)]
-pub(super) struct PinnedAuthority {
+pub(super) struct PinnedCaVerifier {
     pub cluster: ClusterId,
     pub authority: [u8; 32],
     pub algorithms: WebPkiSupportedAlgorithms,
 }
 
-impl fmt::Debug for PinnedAuthority {
+impl fmt::Debug for PinnedCaVerifier {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("PinnedAuthority").field("cluster", &self.cluster).finish_non_exhaustive()
     }
 }
 
-impl ServerCertVerifier for PinnedAuthority {
+impl ServerCertVerifier for PinnedCaVerifier {
     fn verify_server_cert(
         &self,
         end_entity: &CertificateDer<'_>,
@@ -45,7 +45,7 @@ impl ServerCertVerifier for PinnedAuthority {
         let pinned = intermediates.iter().find(|shown| sha256(&[shown]) == self.authority);
         let shown = intermediates.iter().find_map(authority_cluster);
         if let Some(other) = shown.filter(|cluster| *cluster != self.cluster) {
-            let other = OtherError(Arc::new(AuthorityOf(other)));
+            let other = OtherError(Arc::new(ForeignCa(other)));
             return Err(refused(CertificateError::Other(other)));
         }
         let Some(pinned) = pinned else {
@@ -69,7 +69,7 @@ impl ServerCertVerifier for PinnedAuthority {
             .verify_for_usage(&algorithms, &[anchor], &[], now, server, None, None)
             .map_err(bad)?;
         // Accept any node, since the dialled name does not identify a specific one.
-        let any = DnsName::try_from(names::any_node_text(self.cluster));
+        let any = DnsName::try_from(names::shared_dns_name(self.cluster));
         let any = ServerName::DnsName(any.map_err(|_| refused(CertificateError::BadEncoding))?);
         shown.verify_is_valid_for_subject_name(&any).map_err(bad)?;
         Ok(ServerCertVerified::assertion())

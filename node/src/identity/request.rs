@@ -46,7 +46,7 @@ impl NewKey {
     ///
     /// Returns [`IdentityError::Crypto`] if key generation fails.
     pub fn generate() -> Result<Self, IdentityError> {
-        Self::generate_of(KeyKind::Ed25519)
+        Self::generate_with_kind(KeyKind::Ed25519)
     }
 
     /// Like [`generate`](Self::generate), but for the given key kind.
@@ -54,7 +54,7 @@ impl NewKey {
     /// # Errors
     ///
     /// Returns [`IdentityError::Crypto`] if key generation fails.
-    pub fn generate_of(kind: KeyKind) -> Result<Self, IdentityError> {
+    pub fn generate_with_kind(kind: KeyKind) -> Result<Self, IdentityError> {
         Ok(Self(KeyPair::generate_for(kind.algorithm())?))
     }
 
@@ -173,7 +173,7 @@ mod tests {
     #[test]
     fn request_fingerprint_identifies_its_key() {
         for kind in [KeyKind::Ed25519, KeyKind::P256] {
-            let generate = || NewKey::generate_of(kind).unwrap();
+            let generate = || NewKey::generate_with_kind(kind).unwrap();
             let (one, two) = (generate(), generate());
             let request = one.request().unwrap();
             let read = SigningRequest::parse(&request).unwrap();

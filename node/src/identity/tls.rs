@@ -17,7 +17,7 @@ use rustls::version::TLS13;
 use rustls::{ClientConfig, RootCertStore, ServerConfig, SignatureScheme};
 
 use super::names::{self, ClusterId, Signed};
-use super::pin::PinnedAuthority;
+use super::pin::PinnedCaVerifier;
 use super::{Identity, IdentityError};
 use crate::seams::WallClock;
 
@@ -25,15 +25,15 @@ use crate::seams::WallClock;
 pub const ALPN: &[u8] = b"h2";
 
 /// Supplies the node's wall clock, which may be simulated, for certificate validation.
-pub(super) struct SeamTime(pub(super) Arc<dyn WallClock>);
+pub(super) struct WallClockProvider(pub(super) Arc<dyn WallClock>);
 
-impl fmt::Debug for SeamTime {
+impl fmt::Debug for WallClockProvider {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("SeamTime")
     }
 }
 
-impl TimeProvider for SeamTime {
+impl TimeProvider for WallClockProvider {
     fn current_time(&self) -> Option<UnixTime> {
         Some(UnixTime::since_unix_epoch(Duration::from_millis(self.0.now_ms())))
     }
@@ -52,12 +52,12 @@ fn roots(identity: &Identity) -> Result<Arc<RootCertStore>, IdentityError> {
 
 /// A server's default certificate, and its fallback for clients without Ed25519.
 #[derive(Debug)]
-struct Shown {
+struct ServerCertResolver {
     usual: Arc<CertifiedKey>,
     p256: Option<Arc<CertifiedKey>>,
 }
 
-impl ResolvesServerCert for Shown {
+impl ResolvesServerCert for ServerCertResolver {
     fn resolve(&self, hello: ClientHello<'_>) -> Option<Arc<CertifiedKey>> {
         let is_usual = hello.signature_schemes().contains(&SignatureScheme::ED25519);
         let p256 = self.p256.as_ref().filter(|_| !is_usual);
@@ -83,9 +83,10 @@ pub fn server_config(
         let key = PrivateKeyDer::Pkcs8(identity.key());
         CertifiedKey::from_der(chain, key, &provider).map(Arc::new)
     };
-    let shown = Shown { usual: certified(identity)?, p256: p256.map(certified).transpose()? };
+    let shown =
+        ServerCertResolver { usual: certified(identity)?, p256: p256.map(certified).transpose()? };
     let mut config =
-        ServerConfig::builder_with_details(provider.clone(), Arc::new(SeamTime(clock)))
+        ServerConfig::builder_with_details(provider.clone(), Arc::new(WallClockProvider(clock)))
             .with_protocol_versions(&[&TLS13])?
             .with_client_cert_verifier(verifier)
             .with_cert_resolver(Arc::new(shown));
@@ -105,10 +106,11 @@ pub fn joining_config(
     clock: Arc<dyn WallClock>,
 ) -> Result<Arc<ServerConfig>, IdentityError> {
     let chain = vec![identity.certificate().clone(), identity.authority().clone()];
-    let mut config = ServerConfig::builder_with_details(provider(), Arc::new(SeamTime(clock)))
-        .with_protocol_versions(&[&TLS13])?
-        .with_no_client_auth()
-        .with_single_cert(chain, PrivateKeyDer::Pkcs8(identity.key()))?;
+    let mut config =
+        ServerConfig::builder_with_details(provider(), Arc::new(WallClockProvider(clock)))
+            .with_protocol_versions(&[&TLS13])?
+            .with_no_client_auth()
+            .with_single_cert(chain, PrivateKeyDer::Pkcs8(identity.key()))?;
     config.alpn_protocols = vec![ALPN.to_vec(), proto::VISIT_PROTOCOL.to_vec()];
     config.send_tls13_tickets = 0;
     config.session_storage = Arc::new(NoServerSessionStorage {});
@@ -124,12 +126,13 @@ pub fn pinned_config(
 ) -> Result<Arc<ClientConfig>, IdentityError> {
     let provider = provider();
     let algorithms = provider.signature_verification_algorithms;
-    let verifier = Arc::new(PinnedAuthority { cluster, authority, algorithms });
-    let mut config = ClientConfig::builder_with_details(provider, Arc::new(SeamTime(clock)))
-        .with_protocol_versions(&[&TLS13])?
-        .dangerous()
-        .with_custom_certificate_verifier(verifier)
-        .with_no_client_auth();
+    let verifier = Arc::new(PinnedCaVerifier { cluster, authority, algorithms });
+    let mut config =
+        ClientConfig::builder_with_details(provider, Arc::new(WallClockProvider(clock)))
+            .with_protocol_versions(&[&TLS13])?
+            .dangerous()
+            .with_custom_certificate_verifier(verifier)
+            .with_no_client_auth();
     config.alpn_protocols = vec![ALPN.to_vec()];
     config.resumption = Resumption::disabled();
     Ok(Arc::new(config))
@@ -147,13 +150,14 @@ pub fn client_config(
     let verifier = WebPkiServerVerifier::builder_with_provider(roots(identity)?, provider.clone())
         .build()
         .map_err(|error| IdentityError::Crypto { reason: error.to_string() })?;
-    let mut config = ClientConfig::builder_with_details(provider, Arc::new(SeamTime(clock)))
-        .with_protocol_versions(&[&TLS13])?
-        .with_webpki_verifier(verifier)
-        .with_client_auth_cert(
-            vec![identity.certificate().clone()],
-            PrivateKeyDer::Pkcs8(identity.key()),
-        )?;
+    let mut config =
+        ClientConfig::builder_with_details(provider, Arc::new(WallClockProvider(clock)))
+            .with_protocol_versions(&[&TLS13])?
+            .with_webpki_verifier(verifier)
+            .with_client_auth_cert(
+                vec![identity.certificate().clone()],
+                PrivateKeyDer::Pkcs8(identity.key()),
+            )?;
     config.alpn_protocols = vec![ALPN.to_vec()];
     config.resumption = Resumption::disabled();
     Ok(Arc::new(config))

@@ -13,13 +13,13 @@ use super::IdentityError;
 pub const SKEW: Duration = Duration::from_secs(3_600);
 /// How far node certificates are backdated. This keeps a wrong clock at the issuer from locking out
 /// a node, which needs a valid certificate to obtain a new one.
-const NODE_BEFORE: Duration = Duration::from_secs(30 * 86_400);
+const NODE_BACKDATE: Duration = Duration::from_secs(30 * 86_400);
 /// Lifetime of a node certificate: 90 days. Renewal starts 30 days before expiry, giving the
 /// operator time to fix failures.
 const NODE: Duration = Duration::from_secs(90 * 86_400);
 /// Lifetime of all other certificates: ten years. Every certificate depends on the CA's, and those
 /// of users and ingresses are renewed only by their owners.
-const LASTING: Duration = Duration::from_secs(3_650 * 86_400);
+const LONG_LIFETIME: Duration = Duration::from_secs(3_650 * 86_400);
 
 /// A certificate's validity period, in milliseconds since the Unix epoch. Certificates truncate it
 /// to whole seconds.
@@ -34,12 +34,12 @@ impl Validity {
     /// Returns the validity of an automatically renewed node certificate: from 30 days before
     /// `now_ms` to 90 days after.
     pub fn of_node(now_ms: u64) -> Self {
-        Self::from(now_ms, NODE_BEFORE, NODE)
+        Self::from(now_ms, NODE_BACKDATE, NODE)
     }
 
     /// Returns the ten-year validity of certificates that are not renewed automatically.
     pub fn lasting(now_ms: u64) -> Self {
-        Self::from(now_ms, SKEW, LASTING)
+        Self::from(now_ms, SKEW, LONG_LIFETIME)
     }
 
     fn from(now_ms: u64, before: Duration, lifetime: Duration) -> Self {

@@ -16,7 +16,7 @@ use acd::command::{ClusterCommand, Submission};
 use acd::island::HandBack;
 use openraft_rt::AsyncRuntime;
 
-use super::pace::one_after_another;
+use super::pace::send_windowed;
 use super::{Islands, Kept};
 use crate::identity::node_principal;
 use crate::node::Node;
@@ -25,20 +25,20 @@ use crate::storage::records::{LoggedRecord, RecordStore};
 use crate::submit::Answer;
 
 /// Number of parts built per batch, 1 MiB in total.
-const PARTS_AT_ONCE: usize = 128;
+const PARTS_PER_BATCH: usize = 128;
 /// Interval between checks for data to merge.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// Polling interval while an active island has too little data for a part.
 ///
 /// An operator may take days to return the site, and each check reads the last record file. The end
 /// of an island wakes the task immediately.
-const GATHERS_FOR: Duration = Duration::from_secs(10);
+const ACCUMULATE_INTERVAL: Duration = Duration::from_secs(10);
 /// Retry delay after a rejection, which only an operator or a different binary can resolve.
-const REFUSED_AGAIN_AFTER: Duration = Duration::from_secs(60);
+const REJECTED_RETRY_DELAY: Duration = Duration::from_secs(60);
 /// Maximum time for all nodes to report their closed streams to the new leader.
-const SETTLES_WITHIN: Duration = Duration::from_secs(10);
+const SETTLE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Maximum time to wait for this node to apply a committed part.
-const APPLIED_WITHIN: Duration = Duration::from_secs(1);
+const APPLY_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A cursor to the first record of a part: its log index and its ordinal within the entry.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -62,7 +62,7 @@ impl Places {
 impl<RT: AsyncRuntime> Kept<RT> {
     /// Returns whether the cluster still lists streams of the island's ingresses from before the
     /// partition. The cluster itself continues the calls of ingresses that it considers connected.
-    fn are_front_ends_expected(&self, node: &Node<RT>) -> bool {
+    fn has_stale_ingress_streams(&self, node: &Node<RT>) -> bool {
         let known = {
             let view = self.node.state().view();
             view.centre().island().map(|own| own.island.front_ends.clone()).unwrap_or_default()
@@ -78,11 +78,11 @@ impl<RT: AsyncRuntime> Islands<RT> {
         loop {
             let all = self.all();
             if let Some(last) = all.last() {
-                self.end_left(node, last).await;
+                self.end_abandoned(node, last).await;
             }
             let pause = match all.into_iter().next() {
-                Some(oldest) => self.give(node, &oldest).await,
-                None => LOOK_EVERY,
+                Some(oldest) => self.merge_next_parts(node, &oldest).await,
+                None => POLL_INTERVAL,
             };
             let due = pin!(self.shared.due.notified());
             RT::select2(due, pin!(RT::sleep(pause))).await;
@@ -90,54 +90,57 @@ impl<RT: AsyncRuntime> Islands<RT> {
     }
 
     /// Merges the next parts of an island. Returns the delay until the next attempt.
-    async fn give(&self, node: &Node<RT>, kept: &Arc<Kept<RT>>) -> Duration {
+    async fn merge_next_parts(&self, node: &Node<RT>, kept: &Arc<Kept<RT>>) -> Duration {
         let given = {
             let view = node.state().view();
             view.centre().given_back_by(kept.epoch).map(|given| (given.next, given.whole))
         };
         let next = match given {
             Some((_, true)) => {
-                self.forget(kept).await;
+                self.delete_merged(kept).await;
                 return Duration::ZERO;
             }
             Some((next, false)) => next,
             None => 0,
         };
-        let Some(lasts) = self.shared.majority.lasts() else { return LOOK_EVERY };
-        if given.is_none() && lasts < SETTLES_WITHIN && kept.are_front_ends_expected(node) {
-            return LOOK_EVERY;
+        let Some(lasts) = self.shared.majority.lasts() else { return POLL_INTERVAL };
+        if given.is_none() && lasts < SETTLE_TIMEOUT && kept.has_stale_ingress_streams(node) {
+            return POLL_INTERVAL;
         }
         let from = kept.places.lock().unwrap_or_else(PoisonError::into_inner).up_to(next);
         let (state, records) = (kept.node.state().clone(), kept.node.records().clone());
         let made = RT::spawn_blocking(move || next_parts(&state, &records, from)).await;
         // An error means that the node is shutting down.
-        let Ok((mut parts, places)) = made else { return LOOK_EVERY };
+        let Ok((mut parts, places)) = made else { return POLL_INTERVAL };
         // After a restart, the records are reread from the beginning.
         let comes_closer = places.up_to(next) != from;
         *kept.places.lock().unwrap_or_else(PoisonError::into_inner) = places;
         // Drop parts that were built only to advance the cursor.
         parts.retain(|made| !matches!(made, ClusterCommand::Adopt { part, .. } if *part < next));
-        let last = match one_after_another::<RT, _, _, _, _>(parts, |part| send(node, part)).await {
-            Ok(last) => last,
-            Err(pause) => return pause,
-        };
+        let last =
+            match send_windowed::<RT, _, _, _, _>(parts, |part| submit_part(node, part)).await {
+                Ok(last) => last,
+                Err(pause) => return pause,
+            };
         let Some(index) = last else {
             return match kept.over() {
                 _ if comes_closer => Duration::ZERO,
-                Some(_) => LOOK_EVERY,
+                Some(_) => POLL_INTERVAL,
                 // Poll quickly: without active ingresses the site may bypass this island, which
                 // must then end before it is found again.
-                None if !kept.node.state().view().centre().has_front_ends_at_work() => LOOK_EVERY,
-                None => GATHERS_FOR,
+                None if !kept.node.state().view().centre().has_front_ends_at_work() => {
+                    POLL_INTERVAL
+                }
+                None => ACCUMULATE_INTERVAL,
             };
         };
         // On timeout the last parts are resent, which is idempotent.
-        let _ = RT::timeout(APPLIED_WITHIN, node.state().wait_applied(index)).await;
+        let _ = RT::timeout(APPLY_TIMEOUT, node.state().wait_applied(index)).await;
         Duration::ZERO
     }
 
     /// Stops and deletes a fully merged island.
-    async fn forget(&self, kept: &Arc<Kept<RT>>) {
+    async fn delete_merged(&self, kept: &Arc<Kept<RT>>) {
         self.stop(kept).await;
         self.kept().retain(|known| known.epoch != kept.epoch);
         let epoch = format!("{:016x}", kept.epoch);
@@ -159,17 +162,20 @@ impl<RT: AsyncRuntime> Islands<RT> {
 /// # Errors
 ///
 /// Returns the delay before the next attempt.
-async fn send<RT: AsyncRuntime>(node: &Node<RT>, part: ClusterCommand) -> Result<u64, Duration> {
+async fn submit_part<RT: AsyncRuntime>(
+    node: &Node<RT>,
+    part: ClusterCommand,
+) -> Result<u64, Duration> {
     let by = node_principal(acd::ids::NodeId(node.number()));
     match node.call(&Submission::new(by, part.into())).await {
         Answer::Committed { index, .. } => Ok(index),
         Answer::Refused { code, message, .. } if code != "part-missing" => {
             tracing::error!(code, message, "the cluster does not take back what an island has");
-            Err(REFUSED_AGAIN_AFTER)
+            Err(REJECTED_RETRY_DELAY)
         }
         // The replicated state says which part to resume from.
         Answer::Refused { .. } | Answer::Unavailable { .. } | Answer::Unknown { .. } => {
-            Err(LOOK_EVERY)
+            Err(POLL_INTERVAL)
         }
     }
 }
@@ -186,13 +192,13 @@ fn next_parts(island: &State, records: &RecordStore, from: Place) -> (Vec<Cluste
     let Some(mut making) = HandBack::from_part(&centre, from.part) else {
         return (parts, Places(places));
     };
-    let read = each_from(records, &recent, from.at, |logged| {
+    let read = for_each_record(records, &recent, from.at, |logged| {
         if let Some(part) = making.add(&logged.record) {
             parts.push(part);
             let part = from.part.saturating_add(parts.len() as u32);
             places.push(Place { part, at: (logged.index, logged.ordinal) });
         }
-        match parts.len() < PARTS_AT_ONCE {
+        match parts.len() < PARTS_PER_BATCH {
             true => ControlFlow::Continue(()),
             false => ControlFlow::Break(()),
         }
@@ -205,7 +211,7 @@ fn next_parts(island: &State, records: &RecordStore, from: Place) -> (Vec<Cluste
 
 /// Calls `see` on an island's records in log order until it breaks. `recent` holds the latest
 /// records and must be fetched before the disk is read.
-fn each_from(
+fn for_each_record(
     records: &RecordStore,
     recent: &[Arc<LoggedRecord>],
     from: (u64, u32),
@@ -260,7 +266,7 @@ mod tests {
             let recent: Vec<_> = recent.collect();
             for from in [0, 11, 15, 21] {
                 let mut seen = Vec::new();
-                let read = each_from(&store, &recent, (from, 0), |logged| {
+                let read = for_each_record(&store, &recent, (from, 0), |logged| {
                     seen.push(logged.index);
                     ControlFlow::Continue(())
                 });

@@ -16,21 +16,24 @@ use crate::rpc::Door;
 use crate::storage::records::RecordStore;
 
 /// An error while creating an island's directory or starting its node.
-pub type LandError = Box<dyn Error + Send + Sync>;
+pub type IslandHostError = Box<dyn Error + Send + Sync>;
 
 /// Creates island directories and starts their nodes.
-pub trait Land<RT: AsyncRuntime>: Send + Sync + 'static {
+pub trait IslandHost<RT: AsyncRuntime>: Send + Sync + 'static {
     /// Returns the epochs of all islands that have a directory.
-    fn epochs(self: Arc<Self>) -> BoxFuture<'static, Result<Vec<u64>, LandError>>;
+    fn epochs(self: Arc<Self>) -> BoxFuture<'static, Result<Vec<u64>, IslandHostError>>;
 
     /// Durably creates an island's directory.
-    fn make(self: Arc<Self>, new: NewIsland) -> BoxFuture<'static, Result<(), LandError>>;
+    fn make(self: Arc<Self>, new: NewIsland) -> BoxFuture<'static, Result<(), IslandHostError>>;
 
     /// Starts the node of an existing island.
-    fn open(self: Arc<Self>, beside: Beside) -> BoxFuture<'static, Result<Node<RT>, LandError>>;
+    fn open(
+        self: Arc<Self>,
+        beside: Beside,
+    ) -> BoxFuture<'static, Result<Node<RT>, IslandHostError>>;
 
     /// Deletes the directory of an island whose node has stopped.
-    fn delete(self: Arc<Self>, epoch: u64) -> BoxFuture<'static, Result<(), LandError>>;
+    fn delete(self: Arc<Self>, epoch: u64) -> BoxFuture<'static, Result<(), IslandHostError>>;
 }
 
 /// The resources that an island node gets from its host node.

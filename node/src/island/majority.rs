@@ -15,22 +15,22 @@ use proto::api::v1::GetIslandRequest;
 use proto::api::v1::island_status::State;
 
 use super::Islands;
-use crate::node::{LAG_USUAL, Node};
+use crate::node::{NORMAL_LAG_MAX, Node};
 use crate::raft::{Member, NodeId};
 
 /// Interval between quorum probes.
-const ASK_EVERY: Duration = Duration::from_secs(1);
+const PROBE_INTERVAL: Duration = Duration::from_secs(1);
 /// Probe timeout, covering the follower's request to the leader and the leader's round to a quorum.
 const ANSWER_WITHIN: Duration = Duration::from_secs(2);
 /// Timeout for querying the islands of the other nodes at this site.
-const NEIGHBOURS_WITHIN: Duration = Duration::from_secs(1);
+const SITE_PEERS_TIMEOUT: Duration = Duration::from_secs(1);
 /// The quorum counts as lost if it has not been confirmed for this long.
-pub(super) const LOST_AFTER: Duration = Duration::from_secs(3);
+pub(super) const QUORUM_LOSS_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The results of recent quorum probes.
-pub(super) struct Majority<RT: AsyncRuntime>(Mutex<Signs<RT::Instant>>);
+pub(super) struct QuorumTracker<RT: AsyncRuntime>(Mutex<QuorumProbes<RT::Instant>>);
 
-struct Signs<I> {
+struct QuorumProbes<I> {
     heard: Option<I>,
     /// The start of the current uninterrupted period with a quorum.
     since: Option<I>,
@@ -38,14 +38,14 @@ struct Signs<I> {
     caught_up: Option<I>,
 }
 
-impl<RT: AsyncRuntime> Default for Majority<RT> {
+impl<RT: AsyncRuntime> Default for QuorumTracker<RT> {
     fn default() -> Self {
-        Self(Mutex::new(Signs { heard: None, since: None, caught_up: None }))
+        Self(Mutex::new(QuorumProbes { heard: None, since: None, caught_up: None }))
     }
 }
 
-impl<RT: AsyncRuntime> Majority<RT> {
-    fn signs(&self) -> MutexGuard<'_, Signs<RT::Instant>> {
+impl<RT: AsyncRuntime> QuorumTracker<RT> {
+    fn signs(&self) -> MutexGuard<'_, QuorumProbes<RT::Instant>> {
         // Poisoning is harmless: each update is one or two assignments.
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -55,9 +55,10 @@ impl<RT: AsyncRuntime> Majority<RT> {
         let asked = RT::Instant::now();
         let committed = RT::timeout(ANSWER_WITHIN, node.committed()).await;
         let Ok(Ok(committed)) = committed else { return };
-        let has_all = node.state().last_applied() + LAG_USUAL >= committed;
+        let has_all = node.state().last_applied() + NORMAL_LAG_MAX >= committed;
         let mut signs = self.signs();
-        let is_known = |heard: RT::Instant| asked.saturating_duration_since(heard) <= LOST_AFTER;
+        let is_known =
+            |heard: RT::Instant| asked.saturating_duration_since(heard) <= QUORUM_LOSS_TIMEOUT;
         if !signs.heard.is_some_and(is_known) {
             signs.since = Some(asked);
         }
@@ -76,21 +77,21 @@ impl<RT: AsyncRuntime> Majority<RT> {
 
     /// Returns how long the quorum has been continuously available, or `None` if it is lost.
     pub fn lasts(&self) -> Option<Duration> {
-        let Signs { heard, since, .. } = *self.signs();
+        let QuorumProbes { heard, since, .. } = *self.signs();
         let now = RT::Instant::now();
-        let is_there = now.saturating_duration_since(heard?) <= LOST_AFTER;
+        let is_there = now.saturating_duration_since(heard?) <= QUORUM_LOSS_TIMEOUT;
         Some(now.saturating_duration_since(since?)).filter(|_| is_there)
     }
 
     /// Returns whether a quorum was confirmed after `moment`.
-    pub fn was_heard_since(&self, moment: RT::Instant) -> bool {
+    pub fn is_confirmed_since(&self, moment: RT::Instant) -> bool {
         self.signs().heard.is_some_and(|heard| heard > moment)
     }
 
     /// Returns how stale this node's state was when it last confirmed a quorum, or `None` if it has
     /// not caught up since startup.
     pub fn behind(&self) -> Option<Duration> {
-        let Signs { heard, caught_up, .. } = *self.signs();
+        let QuorumProbes { heard, caught_up, .. } = *self.signs();
         Some(heard?.saturating_duration_since(caught_up?))
     }
 }
@@ -100,32 +101,32 @@ impl<RT: AsyncRuntime> Islands<RT> {
     pub(super) async fn listen(&self, node: &Node<RT>) {
         loop {
             // Skip probing unless island mode is in use somewhere.
-            if self.may_be_somewhere(node) {
+            if self.is_island_possible(node) {
                 self.shared.majority.ask(node).await;
                 self.look_around(node).await;
             }
-            RT::sleep(ASK_EVERY).await;
+            RT::sleep(PROBE_INTERVAL).await;
         }
     }
 
     /// Refreshes the list of islands on other nodes at this site. The list is empty while there is
     /// a quorum.
     pub(super) async fn look_around(&self, node: &Node<RT>) {
-        let is_lost = self.shared.majority.heard().is_none_or(|heard| heard > LOST_AFTER);
-        let islands = if is_lost { islands_of_neighbours(node).await } else { Vec::new() };
+        let is_lost = self.shared.majority.heard().is_none_or(|heard| heard > QUORUM_LOSS_TIMEOUT);
+        let islands = if is_lost { query_peer_islands(node).await } else { Vec::new() };
         *self.shared.neighbours.lock().unwrap_or_else(PoisonError::into_inner) = islands;
     }
 }
 
 /// Returns the reachable nodes at this site that have an island, each with its island.
-async fn islands_of_neighbours<RT: AsyncRuntime>(node: &Node<RT>) -> Vec<(NodeId, Island)> {
+async fn query_peer_islands<RT: AsyncRuntime>(node: &Node<RT>) -> Vec<(NodeId, Island)> {
     let (peers, directory) = (&node.lead().peers, node.directory());
     let mut others = directory.others();
     others.retain(|(_, member)| member.site == directory.own().site);
     let ask = |(number, member): (NodeId, Member)| async move {
         let mut islands = peers.islands(number, &member);
         let asked = islands.get_island(GetIslandRequest {});
-        let answer = RT::timeout(NEIGHBOURS_WITHIN, asked).await.ok()?.ok()?;
+        let answer = RT::timeout(SITE_PEERS_TIMEOUT, asked).await.ok()?.ok()?;
         let status = answer.into_inner().island?;
         // An ended but unmerged island counts too: only that node has its data, so it resumes there
         // in a new partition.

@@ -41,11 +41,11 @@ use openraft_rt::{AsyncRuntime, Instant as _};
 use tokio::sync::{Mutex as Turn, Notify, OnceCell};
 
 use self::hand_back::Places;
-pub use self::land::{Beside, Land, LandError, NewIsland};
-use self::majority::Majority;
+pub use self::land::{Beside, IslandHost, IslandHostError, NewIsland};
+use self::majority::QuorumTracker;
 pub use self::merge_status::earliest_record;
 pub use self::standing::is_back;
-use self::standing::{Standing, is_forgotten, is_left};
+use self::standing::{Standing, is_left, is_past_merge_retention};
 use crate::identity::node_principal;
 use crate::node::Node;
 use crate::raft::NodeId;
@@ -55,13 +55,13 @@ use crate::submit::Answer;
 
 /// Minimum delay between a site being declared lost and the start of its island. By then the
 /// cluster has withdrawn the offers to the site's agents.
-const AFTER_LOST: Duration = Duration::from_secs(5);
+const START_DELAY_MIN: Duration = Duration::from_secs(5);
 /// Timeout for an island node to become leader, which normally takes about 0.2 s.
-const LEADS_WITHIN: Duration = Duration::from_secs(10);
+const ELECTION_TIMEOUT: Duration = Duration::from_secs(10);
 /// Timeout for confirming a quorum before an island ends.
 const MAJORITY_WITHIN: Duration = Duration::from_secs(2);
 /// Maximum time to wait for the merge to complete. The gateway then retries.
-const GIVEN_BACK_WITHIN: Duration = Duration::from_secs(30);
+const MERGE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Why an island could not be started or ended.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -83,7 +83,7 @@ pub struct Islands<RT: AsyncRuntime> {
 }
 
 struct Shared<RT: AsyncRuntime> {
-    land: Arc<dyn Land<RT>>,
+    land: Arc<dyn IslandHost<RT>>,
     door: Door,
     /// How long a site must be unreachable before the cluster declares it lost.
     lost_after: Duration,
@@ -93,7 +93,7 @@ struct Shared<RT: AsyncRuntime> {
     has_begun: AtomicBool,
     /// Serialises starting and ending islands.
     turn: Turn<()>,
-    majority: Majority<RT>,
+    majority: QuorumTracker<RT>,
     /// The islands of the other reachable nodes at this site.
     neighbours: Mutex<Vec<(NodeId, Island)>>,
     /// Notified when there is data to merge.
@@ -124,7 +124,7 @@ impl<RT: AsyncRuntime> Kept<RT> {
 
     /// Returns whether the island has calls that the cluster lacks and that the next island must
     /// continue.
-    fn is_needed(&self, node: &Node<RT>) -> bool {
+    fn has_calls_to_continue(&self, node: &Node<RT>) -> bool {
         !is_whole(node, self.epoch) && !self.is_passed_over(node)
     }
 
@@ -148,7 +148,7 @@ impl<RT: AsyncRuntime> Clone for Islands<RT> {
 impl<RT: AsyncRuntime> Islands<RT> {
     /// Creates the island manager. `lost_after` is how long a site must be unreachable before the
     /// cluster declares it lost.
-    pub fn new(land: Arc<dyn Land<RT>>, lost_after: Duration) -> Self {
+    pub fn new(land: Arc<dyn IslandHost<RT>>, lost_after: Duration) -> Self {
         let shared = Shared {
             land,
             door: Door::default(),
@@ -156,7 +156,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
             kept: Mutex::default(),
             has_begun: AtomicBool::new(false),
             turn: Turn::default(),
-            majority: Majority::default(),
+            majority: QuorumTracker::default(),
             neighbours: Mutex::default(),
             due: Notify::new(),
         };
@@ -171,7 +171,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
     /// Resumes the islands from the previous run and manages all islands until the node shuts down.
     pub fn start(&self, node: &Node<RT>) {
         let (islands, node) = (self.clone(), node.clone());
-        let held_up = node.shutdown().hold_up();
+        let held_up = node.shutdown().delay_exit();
         drop(RT::spawn(async move {
             islands.go_on(&node).await;
             let work = future::join(islands.listen(&node), islands.hand_back(&node));
@@ -214,18 +214,18 @@ impl<RT: AsyncRuntime> Islands<RT> {
 
     /// Returns how long the node's site must be without a quorum before it enters island mode, or
     /// `None` if island mode is disabled.
-    pub fn begin_after(&self, node: &Node<RT>) -> Option<Duration> {
+    pub fn start_delay(&self, node: &Node<RT>) -> Option<Duration> {
         let Millis(set) = {
             let view = node.state().view();
             view.centre().site(&site_of(node)?)?.options.island?
         };
-        Some(Duration::from_millis(set).max(self.shared.lost_after + AFTER_LOST))
+        Some(Duration::from_millis(set).max(self.shared.lost_after + START_DELAY_MIN))
     }
 
     /// Returns the time since the node last confirmed a quorum, or `None` if it has not done so
     /// since startup.
     pub fn heard(&self, node: &Node<RT>) -> Option<Duration> {
-        match self.may_be_somewhere(node) {
+        match self.is_island_possible(node) {
             true => self.shared.majority.heard(),
             // Quorum probes are not running in this case.
             false => node.freshness().age,
@@ -234,7 +234,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
 
     /// Returns whether island mode is enabled at any site or this node has an island. Gateways then
     /// query every node for its quorum status.
-    fn may_be_somewhere(&self, node: &Node<RT>) -> bool {
+    fn is_island_possible(&self, node: &Node<RT>) -> bool {
         let has_one = self.last().is_some();
         let view = node.state().view();
         let mut sites = view.centre().tables().sites();
@@ -274,7 +274,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
             let is_former_nodes = kept.node.number() != node.number();
             if kept.over().is_none()
                 && (has_next || is_former_nodes)
-                && let Some(end) = end_by(&kept.node)
+                && let Some(end) = end_command(&kept.node)
             {
                 let (epoch, answer) = (format!("{:016x}", kept.epoch), kept.node.call(&end).await);
                 tracing::warn!(epoch, ?answer, "this island only hands back what it has");
@@ -288,7 +288,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
     }
 
     /// Starts an island's node and waits until it is the leader.
-    async fn open(&self, node: &Node<RT>, epoch: u64) -> Result<Arc<Kept<RT>>, LandError> {
+    async fn open(&self, node: &Node<RT>, epoch: u64) -> Result<Arc<Kept<RT>>, IslandHostError> {
         let beside = Beside {
             epoch,
             door: self.shared.door.clone(),
@@ -304,7 +304,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
             stopped: OnceCell::new(),
             places: Mutex::default(),
         });
-        let leads = RT::timeout(LEADS_WITHIN, kept.node.streams().begun()).await.is_ok();
+        let leads = RT::timeout(ELECTION_TIMEOUT, kept.node.streams().begun()).await.is_ok();
         let (known, over) = {
             let view = kept.node.state().view();
             let own = view.centre().island();
@@ -312,10 +312,10 @@ impl<RT: AsyncRuntime> Islands<RT> {
         };
         let why = if !leads || known != Some(epoch) {
             "its node does not lead, or its log is not that of an island"
-        } else if over.is_some_and(|over| is_forgotten(over, node.wall_ms())) {
+        } else if over.is_some_and(|over| is_past_merge_retention(over, node.wall_ms())) {
             "it ended more than a year ago: the cluster may have had all of it, and not know that any more"
         } else {
-            self.watch_over(node, &kept);
+            self.supervise(node, &kept);
             return Ok(kept);
         };
         self.stop(&kept).await;
@@ -323,7 +323,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
     }
 
     /// Halts the host node if the island's node fails. The island resumes on the next start.
-    fn watch_over(&self, node: &Node<RT>, kept: &Arc<Kept<RT>>) {
+    fn supervise(&self, node: &Node<RT>, kept: &Arc<Kept<RT>>) {
         let (state, kept) = (node.state().clone(), kept.clone());
         drop(RT::spawn(async move {
             let why = kept.node.failed().await;
@@ -338,12 +338,13 @@ impl<RT: AsyncRuntime> Islands<RT> {
     /// if it would accept.
     pub fn refuses(&self, node: &Node<RT>, asker: &PrincipalId, by_person: bool) -> Option<String> {
         let last = self.kept().last().cloned();
-        let goes_on =
-            last.as_ref().is_some_and(|last| last.over().is_some() && last.is_needed(node));
+        let goes_on = last
+            .as_ref()
+            .is_some_and(|last| last.over().is_some() && last.has_calls_to_continue(node));
         let ended_by = last.and_then(|last| {
             let at = last.over()?;
             let by = last.node.state().view().centre().island()?.ended_by.clone()?;
-            (!self.shared.majority.was_heard_since(at)).then(|| by.to_string())
+            (!self.shared.majority.is_confirmed_since(at)).then(|| by.to_string())
         });
         let neighbours =
             self.shared.neighbours.lock().unwrap_or_else(PoisonError::into_inner).clone();
@@ -412,9 +413,9 @@ impl<RT: AsyncRuntime> Islands<RT> {
         if let Some(why) = self.refuses(node, asker, isolated.request.is_some()) {
             return Err(IslandError::Refused(why));
         }
-        let before = last.filter(|last| last.is_needed(node));
+        let before = last.filter(|last| last.has_calls_to_continue(node));
         let base = before.map_or_else(|| node.state().clone(), |last| last.node.state().clone());
-        let stamp = node.time_alone();
+        let stamp = node.local_log_time();
         let prepared =
             RT::spawn_blocking(move || NewIsland::prepare(&base, epoch, stamp, isolated));
         let prepared = prepared.await.map_err(|error| unavailable(&error.to_string()))?;
@@ -477,7 +478,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
             // Skip the check if the site has operated without this island: it has been back since,
             // but may be partitioned again.
             if end.request.is_none() && !kept.is_passed_over(node) {
-                self.check_return(node).await?;
+                self.check_site_restored(node).await?;
             }
             match kept.node.call(&end).await {
                 Answer::Committed { .. } => {}
@@ -496,7 +497,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
     }
 
     /// Ends an island that is overdue because its gateways are gone or never connected.
-    async fn end_left(&self, node: &Node<RT>, kept: &Kept<RT>) {
+    async fn end_abandoned(&self, node: &Node<RT>, kept: &Kept<RT>) {
         let is_left = {
             let (view, site) = (node.state().view(), site_of(node));
             let site = site.as_ref().and_then(|site| view.centre().site(site));
@@ -504,7 +505,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
         };
         if (is_left || kept.is_passed_over(node))
             && kept.over().is_none()
-            && let Some(end) = end_by(&kept.node)
+            && let Some(end) = end_command(&kept.node)
             && let Err(error) = self.end(node, kept.epoch, end).await
         {
             tracing::warn!(%error, "this city should not serve itself any more, and still does");
@@ -512,7 +513,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
     }
 
     /// Checks with the quorum that the site is back in service.
-    async fn check_return(&self, node: &Node<RT>) -> Result<(), IslandError> {
+    async fn check_site_restored(&self, node: &Node<RT>) -> Result<(), IslandError> {
         let refused = |why: &str| Err(IslandError::Refused(why.to_owned()));
         let Some(site) = site_of(node) else { return refused("this node is in no city yet") };
         let is_active = match RT::timeout(MAJORITY_WITHIN, node.catch_up()).await {
@@ -541,7 +542,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
                 applied.await;
             }
         };
-        let in_time = RT::timeout(GIVEN_BACK_WITHIN, given_back).await;
+        let in_time = RT::timeout(MERGE_TIMEOUT, given_back).await;
         in_time.map_err(|_| unavailable("the cluster does not have all of the island yet"))
     }
 
@@ -561,7 +562,7 @@ fn unavailable(why: &str) -> IslandError {
 }
 
 /// Returns the command with which a node ends its island, or `None` if the node has no site.
-fn end_by<RT: AsyncRuntime>(node: &Node<RT>) -> Option<Submission> {
+fn end_command<RT: AsyncRuntime>(node: &Node<RT>) -> Option<Submission> {
     let end = ClusterCommand::EndIsland { site: site_of(node)? };
     Some(Submission::new(node_principal(acd::ids::NodeId(node.number())), end.into()))
 }

@@ -19,7 +19,7 @@ const GAP: Duration = Duration::from_millis(7);
 /// # Errors
 ///
 /// Returns the first error, after which no more parts are sent.
-pub(super) async fn one_after_another<RT: AsyncRuntime, P, T, E, F>(
+pub(super) async fn send_windowed<RT: AsyncRuntime, P, T, E, F>(
     parts: Vec<P>,
     send: impl Fn(P) -> F,
 ) -> Result<Option<T>, E>
@@ -56,8 +56,7 @@ mod tests {
             TokioRuntime::sleep(takes).await;
             if part < fails { Ok(part) } else { Err(part) }
         };
-        let result =
-            one_after_another::<TokioRuntime, _, _, _, _>((0..PARTS).collect(), &send).await;
+        let result = send_windowed::<TokioRuntime, _, _, _, _>((0..PARTS).collect(), &send).await;
         (result, times.take())
     }
 

@@ -10,18 +10,18 @@ use acd::limits::GIVEN_BACK_KEPT;
 use acd::site::{NodeRole, Site};
 use acd::time::LogTime;
 
-use super::majority::LOST_AFTER;
+use super::majority::QUORUM_LOSS_TIMEOUT;
 
 /// Maximum staleness of the state from which an island starts.
-const BEHIND_MAX: Duration = Duration::from_secs(10);
+const STALENESS_MAX: Duration = Duration::from_secs(10);
 /// Maximum staleness for a node that has not confirmed a quorum since startup. Log entries can be
 /// half a minute apart.
-const BEHIND_AFTER_START_MAX_MS: u64 = 10 * 60_000;
+const STARTUP_STALENESS_MAX_MS: u64 = 10 * 60_000;
 /// Time allowed for gateways to end an island, which normally takes a second or two.
 ///
 /// Must be less than the 5 minutes (`stranded_for`) for which a cluster that was leaderless keeps
 /// callers' queue positions.
-const ENDED_WITHIN: Duration = Duration::from_secs(3 * 60);
+const END_TIMEOUT: Duration = Duration::from_secs(3 * 60);
 
 /// Returns whether a lost site is back in the cluster, so that its island should end.
 ///
@@ -35,12 +35,12 @@ pub fn is_back(site: &Site) -> bool {
 /// Returns whether the gateways are overdue in ending an island. `lasts` is how long the quorum has
 /// been available.
 pub(super) fn is_left(site: &Site, lasts: Option<Duration>) -> bool {
-    is_back(site) && lasts.is_some_and(|lasts| lasts > ENDED_WITHIN)
+    is_back(site) && lasts.is_some_and(|lasts| lasts > END_TIMEOUT)
 }
 
 /// Returns whether an island that ended at `over` is so old that the cluster may have merged it and
 /// since forgotten doing so.
-pub(super) fn is_forgotten(over: LogTime, wall_ms: u64) -> bool {
+pub(super) fn is_past_merge_retention(over: LogTime, wall_ms: u64) -> bool {
     LogTime(wall_ms).since(over) > GIVEN_BACK_KEPT
 }
 
@@ -92,12 +92,12 @@ impl Standing<'_> {
         if matches!(site.state, SiteState::Draining | SiteState::Drained) {
             return refused("this city is drained, or will be soon");
         }
-        if heard.is_some_and(|heard| heard <= LOST_AFTER) {
+        if heard.is_some_and(|heard| heard <= QUORUM_LOSS_TIMEOUT) {
             return refused("this node hears a majority");
         }
         let is_behind = match behind {
-            Some(behind) => *behind > BEHIND_MAX,
-            None => wall_ms.saturating_sub(centre.now().0) > BEHIND_AFTER_START_MAX_MS,
+            Some(behind) => *behind > STALENESS_MAX,
+            None => wall_ms.saturating_sub(centre.now().0) > STARTUP_STALENESS_MAX_MS,
         };
         if is_behind && !self.by_person {
             return refused("this node does not know what the cluster did last");
@@ -263,7 +263,7 @@ mod tests {
 
     #[test]
     fn island_older_than_merge_history_is_not_merged() {
-        let after = |days| is_forgotten(LogTime(NOW), NOW + Millis::days(days).0);
+        let after = |days| is_past_merge_retention(LogTime(NOW), NOW + Millis::days(days).0);
         assert!(!after(399) && after(401));
     }
 

@@ -17,52 +17,52 @@ use openraft_rt::AsyncRuntime;
 use openraft_rt::watch::WatchReceiver;
 use proto::peer::v1::FetchAuthorityRequest;
 
-use crate::identity::{Authority, Credentials, IdentityError, Keeper, KeyKept};
-use crate::peers::{Directory, Neighbours, Peers};
+use crate::identity::{Authority, CaKeyPresence, Credentials, IdentityError, SecretStore};
+use crate::peers::{Directory, PeerProbes, Peers};
 use crate::raft::NodeId;
 use crate::replica::Raft;
 
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// Maximum retry interval if no node has the key, as in a cluster whose CA is kept offline.
-const ASK_EVERY_MAX: Duration = Duration::from_secs(60);
-const ASK_TIMEOUT: Duration = Duration::from_secs(2);
+const RETRY_INTERVAL_MAX: Duration = Duration::from_secs(60);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The task that fetches or deletes this node's copy of the CA key.
-pub struct AuthorityKey<RT: AsyncRuntime> {
+pub struct CaKeyReplicator<RT: AsyncRuntime> {
     pub raft: Raft<RT>,
     pub node: NodeId,
     pub directory: Directory,
     pub peers: Peers<RT>,
     /// Reports which peers hold the key.
-    pub neighbours: Neighbours,
+    pub neighbours: PeerProbes,
     /// A fetched key must belong to the CA of these credentials.
     pub credentials: Credentials,
-    pub keeper: Arc<dyn Keeper>,
-    pub key_kept: KeyKept,
+    pub keeper: Arc<dyn SecretStore>,
+    pub key_kept: CaKeyPresence,
 }
 
-impl<RT: AsyncRuntime> AuthorityKey<RT> {
+impl<RT: AsyncRuntime> CaKeyReplicator<RT> {
     /// Runs for the node's lifetime.
     pub async fn watch(self) {
-        let mut pause = LOOK_EVERY;
+        let mut pause = POLL_INTERVAL;
         let mut waits = false;
         loop {
             RT::sleep(pause).await;
-            pause = match self.look(&mut waits).await {
-                Ok(true) => LOOK_EVERY,
-                Ok(false) => (2 * pause).min(ASK_EVERY_MAX),
+            pause = match self.reconcile_ca_key(&mut waits).await {
+                Ok(true) => POLL_INTERVAL,
+                Ok(false) => (2 * pause).min(RETRY_INTERVAL_MAX),
                 Err(error) => {
                     tracing::error!(%error, "the key of the authority cannot be kept as it should");
-                    ASK_EVERY_MAX
+                    RETRY_INTERVAL_MAX
                 }
             };
         }
     }
 
-    /// Runs a `Keeper` operation on a blocking thread.
-    async fn with_keeper<T: Send + 'static>(
+    /// Runs a `SecretStore` operation on a blocking thread.
+    async fn with_secret_store<T: Send + 'static>(
         &self,
-        work: impl FnOnce(&dyn Keeper) -> Result<T, IdentityError> + Send + 'static,
+        work: impl FnOnce(&dyn SecretStore) -> Result<T, IdentityError> + Send + 'static,
     ) -> Result<T, IdentityError> {
         let keeper = self.keeper.clone();
         let worked = RT::spawn_blocking(move || work(&*keeper)).await;
@@ -72,7 +72,7 @@ impl<RT: AsyncRuntime> AuthorityKey<RT> {
     /// Fetches or deletes the key as needed. Returns `false` if a fetch must be retried.
     ///
     /// `waits` tracks whether this node is waiting for a voter to obtain the key.
-    async fn look(&self, waits: &mut bool) -> Result<bool, IdentityError> {
+    async fn reconcile_ca_key(&self, waits: &mut bool) -> Result<bool, IdentityError> {
         let voters: Vec<NodeId> = {
             let metrics = self.raft.metrics();
             let metrics = metrics.borrow_watched();
@@ -83,8 +83,8 @@ impl<RT: AsyncRuntime> AuthorityKey<RT> {
             return Ok(true); // The membership is not known yet.
         }
         let is_kept =
-            self.with_keeper(|keeper| keeper.authority().map(|kept| kept.is_some())).await;
-        self.key_kept.is_now(matches!(is_kept, Ok(true)));
+            self.with_secret_store(|keeper| keeper.authority().map(|kept| kept.is_some())).await;
+        self.key_kept.set_present(matches!(is_kept, Ok(true)));
         if voters.contains(&self.node) {
             *waits = false;
             return match is_kept? {
@@ -107,8 +107,8 @@ impl<RT: AsyncRuntime> AuthorityKey<RT> {
             return Ok(true);
         }
         // This also deletes an unreadable key.
-        self.with_keeper(|keeper| keeper.forget_authority()).await?;
-        self.key_kept.is_now(false);
+        self.with_secret_store(|keeper| keeper.forget_authority()).await?;
+        self.key_kept.set_present(false);
         tracing::warn!("this node does not vote any more: the authority's key was removed from it");
         Ok(true)
     }
@@ -120,7 +120,7 @@ impl<RT: AsyncRuntime> AuthorityKey<RT> {
         for (node, member) in others {
             let mut peer = self.peers.urgent(node, &member);
             let asked = peer.fetch_authority(FetchAuthorityRequest {});
-            let Ok(Ok(answer)) = RT::timeout(ASK_TIMEOUT, asked).await else { continue };
+            let Ok(Ok(answer)) = RT::timeout(REQUEST_TIMEOUT, asked).await else { continue };
             let pem = answer.into_inner().pem;
             if pem.is_empty() {
                 continue;
@@ -131,8 +131,8 @@ impl<RT: AsyncRuntime> AuthorityKey<RT> {
                 tracing::error!(node, "this peer keeps the key of another authority");
                 continue;
             }
-            self.with_keeper(move |keeper| keeper.keep_authority(&given)).await?;
-            self.key_kept.is_now(true);
+            self.with_secret_store(move |keeper| keeper.keep_authority(&given)).await?;
+            self.key_kept.set_present(true);
             tracing::info!(from = node, "this voter keeps the authority's key now");
             return Ok(true);
         }

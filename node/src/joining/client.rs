@@ -22,9 +22,9 @@ use crate::rpc::{Channel, Dial, RpcError, Timer};
 use crate::seams::{Connector, WallClock};
 
 /// Timeout for one node's response, which involves a request to the leader and a write.
-const ASK_TIMEOUT: Duration = Duration::from_secs(10);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 /// Delay between rounds of requests.
-const ASK_AGAIN: Duration = Duration::from_millis(500);
+const RETRY_DELAY: Duration = Duration::from_millis(500);
 /// Overall timeout for joining. A cluster that has lost a site elects a new leader within seconds.
 const PATIENCE: Duration = Duration::from_secs(60);
 /// Number of consecutive rounds in which all nodes report the joiner unreachable before it gives
@@ -70,8 +70,8 @@ pub async fn ask<RT: AsyncRuntime>(
             server_name: join_name(token.cluster),
             tls: tls.clone().into(),
             headers: Vec::new(),
-            connect_timeout: ASK_TIMEOUT,
-            keep_alive: ASK_TIMEOUT,
+            connect_timeout: REQUEST_TIMEOUT,
+            keep_alive: REQUEST_TIMEOUT,
         };
         Channel::<RT>::new(dial, timer.clone())
     };
@@ -89,7 +89,7 @@ pub async fn ask<RT: AsyncRuntime>(
             }
             let origin = Uri::from_static("https://quorumcall");
             let mut node = JoiningClient::with_origin(channel(&next), origin);
-            let answer = RT::timeout(ASK_TIMEOUT, node.join(request.clone())).await;
+            let answer = RT::timeout(REQUEST_TIMEOUT, node.join(request.clone())).await;
             let words = match answer {
                 Err(_) => "no answer in time".to_owned(),
                 Ok(Err(status)) => match stranger(&status, &next) {
@@ -101,7 +101,7 @@ pub async fn ask<RT: AsyncRuntime>(
                     None => status.message().to_owned(),
                 },
                 Ok(Ok(response)) => match response.into_inner().result {
-                    Some(Outcome::Joined(joined)) => return read(joined),
+                    Some(Outcome::Joined(joined)) => return parse_joined(joined),
                     Some(Outcome::Refused(api::JoinRefused { code, message })) => {
                         return Err(JoinError::Refused { code, message });
                     }
@@ -139,7 +139,7 @@ pub async fn ask<RT: AsyncRuntime>(
                 false => JoinError::NoAnswer { said },
             });
         }
-        RT::sleep(ASK_AGAIN).await;
+        RT::sleep(RETRY_DELAY).await;
     }
 }
 
@@ -157,7 +157,7 @@ fn stranger(status: &Status, address: &str) -> Option<JoinError> {
     }
 }
 
-fn read(joined: api::Joined) -> Result<Joined, JoinError> {
+fn parse_joined(joined: api::Joined) -> Result<Joined, JoinError> {
     let odd = |what| JoinError::Answer { what };
     let api::Joined { node, site, role: _, certificate, authority, timing, members } = joined;
     let timing = timing.ok_or_else(|| odd("it names no times for Raft"))?;

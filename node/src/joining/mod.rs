@@ -28,7 +28,7 @@ mod renewal;
 mod service;
 mod token;
 
-pub use authority_key::AuthorityKey;
+pub use authority_key::CaKeyReplicator;
 pub use client::ask;
 pub use error::JoinError;
 pub use pending::{PENDING_FILE, Pending};

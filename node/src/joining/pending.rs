@@ -91,7 +91,7 @@ impl Pending {
         if path.exists() {
             let written = Written::read(folder)?;
             if parse_hex(&written.token) == Ok(token.hash()) {
-                return Self::go_on(folder, &written, address, lock).map(Some);
+                return Self::resume_join(folder, &written, address, lock).map(Some);
             }
             // Other files mean that the cluster answered the earlier attempt.
             if has_others || lock.is_none() {
@@ -128,7 +128,7 @@ impl Pending {
         Ok(Some(pending))
     }
 
-    fn go_on(
+    fn resume_join(
         folder: &Path,
         written: &Written,
         address: &str,
@@ -158,7 +158,7 @@ impl Pending {
     }
 
     /// Returns whether `error` proves that the cluster has no record of the joiner.
-    pub fn is_unknown_after(&self, error: &JoinError) -> bool {
+    pub fn is_unregistered_after(&self, error: &JoinError) -> bool {
         match error {
             // A node that has joined gets its answer even after the token expires, and a used token
             // cannot be revoked.

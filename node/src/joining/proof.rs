@@ -41,7 +41,7 @@ fn hash(public_key: &[u8]) -> u128 {
 }
 
 /// Returns the hash of the token that signed a request, or `None` if the signature is invalid.
-pub fn proven(request: &api::JoinRequest) -> Option<u128> {
+pub fn verified_token_hash(request: &api::JoinRequest) -> Option<u128> {
     let key = UnparsedPublicKey::new(&ED25519, &request.token_key);
     key.verify(&statement(request), &request.signature).ok()?;
     Some(hash(&request.token_key))
@@ -92,7 +92,7 @@ mod tests {
         for key in [one, two] {
             let mut request = request();
             key.prove(&mut request);
-            assert_eq!(proven(&request), Some(key.hash()));
+            assert_eq!(verified_token_hash(&request), Some(key.hash()));
             let sent = prost::Message::encode_to_vec(&request);
             assert!(!sent.windows(32).any(|window| window == [7; 32] || window == [8; 32]));
         }
@@ -122,8 +122,8 @@ mod tests {
         for change in changes {
             let mut changed = sound.clone();
             change(&mut changed);
-            assert_eq!(proven(&changed), None, "{changed:?}");
+            assert_eq!(verified_token_hash(&changed), None, "{changed:?}");
         }
-        assert_eq!(proven(&api::JoinRequest::default()), None);
+        assert_eq!(verified_token_hash(&api::JoinRequest::default()), None);
     }
 }

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use toml::Spanned;
 
 use crate::config::{ConfigError, Source, read_file};
-use crate::founding::{MemberToWrite, WrittenMember, number_to_write, read_number};
+use crate::founding::{MemberToml, MemberTomlRef, format_hex_id, read_number};
 use crate::identity::ClusterId;
 use crate::raft::Member;
 
@@ -28,11 +28,11 @@ pub struct JoinedRecord {
 }
 
 #[derive(Serialize)]
-struct ToWrite<'a> {
+struct JoinedTomlRef<'a> {
     cluster: String,
     node: u64,
     incarnation: String,
-    members: Vec<MemberToWrite<'a>>,
+    members: Vec<MemberTomlRef<'a>>,
 }
 
 #[derive(Deserialize)]
@@ -41,7 +41,7 @@ struct Written {
     cluster: Spanned<String>,
     node: u64,
     incarnation: Spanned<String>,
-    members: Vec<WrittenMember>,
+    members: Vec<MemberToml>,
 }
 
 impl JoinedRecord {
@@ -52,12 +52,12 @@ impl JoinedRecord {
     /// Serialises the record as `joined.toml`.
     pub fn to_toml(&self) -> String {
         let members = self.members.iter().map(|(node, member)| {
-            MemberToWrite::new(*node, &member.site, &member.address, member.incarnation)
+            MemberTomlRef::new(*node, &member.site, &member.address, member.incarnation)
         });
-        let record = ToWrite {
+        let record = JoinedTomlRef {
             cluster: self.cluster.to_string(),
             node: self.node.0,
-            incarnation: number_to_write(self.incarnation),
+            incarnation: format_hex_id(self.incarnation),
             members: members.collect(),
         };
         // Serialisation cannot fail: the record has only strings, numbers and a trailing table.

@@ -24,26 +24,26 @@ use rand::RngExt;
 use rustls::pki_types::CertificateDer;
 
 use crate::identity::{
-    Credentials, Identity, IdentityError, Keeper, KeyKind, NewKey, SKEW, SigningRequest,
+    Credentials, Identity, IdentityError, KeyKind, NewKey, SKEW, SecretStore, SigningRequest,
 };
-use crate::peers::{Directory, Neighbours, Peers};
+use crate::peers::{Directory, PeerProbes, Peers};
 use crate::raft;
 use crate::replica::Raft;
 use crate::seams::WallClock;
 
 /// Interval between expiry checks. Polling copes with changes to the wall clock.
-const LOOK_EVERY: Duration = Duration::from_secs(60);
+const CHECK_INTERVAL: Duration = Duration::from_secs(60);
 /// Initial retry delay, which doubles after each failure.
-const AGAIN_AFTER: Duration = Duration::from_secs(1);
+const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// Maximum retry delay.
-const AGAIN_AFTER_MAX: Duration = Duration::from_secs(3_600);
+const RETRY_DELAY_MAX: Duration = Duration::from_secs(3_600);
 /// Timeout for a voter's response, which involves reading a small file and signing.
-const ASK_TIMEOUT: Duration = Duration::from_secs(5);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 /// Remaining lifetime, in seconds, below which a failed renewal is logged as an error.
-const ALARM_S: u64 = 7 * 86_400;
+const ALARM_THRESHOLD_S: u64 = 7 * 86_400;
 
 /// While the retry delay is below this, a node that knows no voters is assumed to be starting up.
-const ALARM_AFTER: Duration = Duration::from_secs(60);
+const STARTUP_GRACE: Duration = Duration::from_secs(60);
 
 #[derive(Debug, thiserror::Error)]
 enum RenewalError {
@@ -54,19 +54,19 @@ enum RenewalError {
     #[error("it is not known yet who votes")]
     NoVoters,
     #[error("its dates are no better: the clock of this node, or of who signed it, is wrong")]
-    NoBetter,
+    NotFresh,
     #[error("no voter gave one: {said}")]
-    NobodyGives { said: String },
+    NoIssuer { said: String },
 }
 
 /// A certificate's validity period, in wall-clock seconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Term {
+struct ValidityPeriod {
     begins_s: u64,
     expires_s: u64,
 }
 
-impl Term {
+impl ValidityPeriod {
     fn of(identity: &Identity) -> Result<Self, IdentityError> {
         Ok(Self { begins_s: identity.begins_s()?, expires_s: identity.expires_s()? })
     }
@@ -86,50 +86,50 @@ pub struct Renewal<RT: AsyncRuntime> {
     pub node: raft::NodeId,
     pub directory: Directory,
     pub peers: Peers<RT>,
-    pub neighbours: Neighbours,
+    pub neighbours: PeerProbes,
     pub credentials: Credentials,
-    pub keeper: Arc<dyn Keeper>,
+    pub keeper: Arc<dyn SecretStore>,
     pub wall: Arc<dyn WallClock>,
 }
 
 impl<RT: AsyncRuntime> Renewal<RT> {
     /// Runs for the node's lifetime.
     pub async fn watch(self) {
-        join_all(self.credentials.kinds().iter().map(|kind| self.watch_one(*kind))).await;
+        join_all(self.credentials.kinds().iter().map(|kind| self.keep_renewed(*kind))).await;
     }
 
     /// Keeps the certificate of one key kind renewed.
-    async fn watch_one(&self, kind: KeyKind) {
-        let mut pause = AGAIN_AFTER;
+    async fn keep_renewed(&self, kind: KeyKind) {
+        let mut pause = RETRY_DELAY;
         loop {
-            let term = match self.credentials.held().of(kind).map(Term::of).transpose() {
+            let term = match self.credentials.held().of(kind).map(ValidityPeriod::of).transpose() {
                 Ok(term) => term,
                 Err(error) => {
                     // Unexpected: the node parsed this certificate at startup.
                     tracing::error!(%error, "it cannot be told until when the certificate is valid");
-                    RT::sleep(AGAIN_AFTER_MAX).await;
+                    RT::sleep(RETRY_DELAY_MAX).await;
                     continue;
                 }
             };
             if term.is_some_and(|term| !term.is_due(self.wall.now_ms())) {
-                pause = AGAIN_AFTER;
-                RT::sleep(LOOK_EVERY).await;
+                pause = RETRY_DELAY;
+                RT::sleep(CHECK_INTERVAL).await;
                 continue;
             }
             match self.renew(kind).await {
-                Ok(Term { expires_s, .. }) => {
+                Ok(ValidityPeriod { expires_s, .. }) => {
                     tracing::info!(expires_s, key = %kind, "the certificate of this node was renewed");
-                    pause = AGAIN_AFTER;
+                    pause = RETRY_DELAY;
                 }
                 Err(error) => {
                     match term {
-                        Some(term) => self.complain(&error, kind, term, pause),
-                        None => self.complain_of_none(&error, pause),
+                        Some(term) => self.log_failure(&error, kind, term, pause),
+                        None => self.log_missing_p256(&error, pause),
                     }
                     let half = pause.as_millis() as u64 / 2;
                     let jitter = RT::thread_rng().random_range(0..=2 * half);
                     RT::sleep(Duration::from_millis(half + jitter)).await;
-                    pause = (2 * pause).min(AGAIN_AFTER_MAX);
+                    pause = (2 * pause).min(RETRY_DELAY_MAX);
                 }
             }
         }
@@ -137,8 +137,8 @@ impl<RT: AsyncRuntime> Renewal<RT> {
 
     /// Logs a missing P-256 certificate only once, since the operator may keep the CA key offline
     /// deliberately.
-    fn complain_of_none(&self, error: &RenewalError, pause: Duration) {
-        if (ALARM_AFTER..2 * ALARM_AFTER).contains(&pause) {
+    fn log_missing_p256(&self, error: &RenewalError, pause: Duration) {
+        if (STARTUP_GRACE..2 * STARTUP_GRACE).contains(&pause) {
             tracing::warn!(
                 %error,
                 "this node has no certificate for clients that do not know Ed25519, and they cannot \
@@ -149,11 +149,17 @@ impl<RT: AsyncRuntime> Renewal<RT> {
         }
     }
 
-    fn complain(&self, error: &RenewalError, kind: KeyKind, term: Term, pause: Duration) {
+    fn log_failure(
+        &self,
+        error: &RenewalError,
+        kind: KeyKind,
+        term: ValidityPeriod,
+        pause: Duration,
+    ) {
         let left_s = term.expires_s.saturating_sub(self.wall.now_ms() / 1_000);
-        match (error, left_s < ALARM_S) {
+        match (error, left_s < ALARM_THRESHOLD_S) {
             // The node has just started.
-            (RenewalError::NoVoters, _) if pause < ALARM_AFTER => {}
+            (RenewalError::NoVoters, _) if pause < STARTUP_GRACE => {}
             (_, true) => tracing::error!(
                 %error,
                 left_s,
@@ -174,7 +180,7 @@ impl<RT: AsyncRuntime> Renewal<RT> {
     }
 
     /// Obtains a certificate for a new key, persists it and starts using it.
-    async fn renew(&self, kind: KeyKind) -> Result<Term, RenewalError> {
+    async fn renew(&self, kind: KeyKind) -> Result<ValidityPeriod, RenewalError> {
         let skew_ms = SKEW.as_millis() as u64;
         if let Some(error_ms) = self.neighbours.clock_error_ms()
             && error_ms.unsigned_abs() > skew_ms
@@ -190,7 +196,7 @@ impl<RT: AsyncRuntime> Renewal<RT> {
             None
         });
         let authority = authority.filter(|kept| kept.certificate() == held.identity.authority());
-        let key = NewKey::generate_of(kind)?;
+        let key = NewKey::generate_with_kind(kind)?;
         let request = key.request()?;
         let renewed = match authority {
             Some(authority) => {
@@ -198,15 +204,19 @@ impl<RT: AsyncRuntime> Renewal<RT> {
                 let signed = authority.certify(NodeId(self.node), &request, self.wall.now_ms())?;
                 self.read(&key, signed)?
             }
-            None => self.ask(&key, request).await?,
+            None => self.request_certificate(&key, request).await?,
         };
-        let term = fresh(&renewed, self.wall.now_ms())?;
-        adopt::<RT>(&self.credentials, &self.keeper, renewed).await?;
+        let term = check_fresh(&renewed, self.wall.now_ms())?;
+        install_identity::<RT>(&self.credentials, &self.keeper, renewed).await?;
         Ok(term)
     }
 
     /// Requests a certificate from each voter in turn.
-    async fn ask(&self, key: &NewKey, request: Vec<u8>) -> Result<Identity, RenewalError> {
+    async fn request_certificate(
+        &self,
+        key: &NewKey,
+        request: Vec<u8>,
+    ) -> Result<Identity, RenewalError> {
         let voters: Vec<raft::NodeId> = {
             let metrics = self.raft.metrics();
             let metrics = metrics.borrow_watched();
@@ -221,7 +231,7 @@ impl<RT: AsyncRuntime> Renewal<RT> {
         for (node, member) in others {
             let mut peer = self.peers.urgent(node, &member);
             let asked = RenewRequest { signing_request: request.clone().into() };
-            let answer = RT::timeout(ASK_TIMEOUT, peer.renew(asked)).await;
+            let answer = RT::timeout(REQUEST_TIMEOUT, peer.renew(asked)).await;
             let read = match answer {
                 Err(_) => Err("no answer in time".to_owned()),
                 Ok(Err(status)) => Err(status.message().to_owned()),
@@ -235,7 +245,7 @@ impl<RT: AsyncRuntime> Renewal<RT> {
                 Err(words) => said.push(format!("node {node}: {words}")),
             }
         }
-        Err(RenewalError::NobodyGives { said: said.join("; ") })
+        Err(RenewalError::NoIssuer { said: said.join("; ") })
     }
 
     /// Builds the renewed identity, checking that it names this node and is not already due for
@@ -252,16 +262,16 @@ impl<RT: AsyncRuntime> Renewal<RT> {
         {
             return Err(IdentityError::BadCertificate.into());
         }
-        fresh(&renewed, self.wall.now_ms())?;
+        check_fresh(&renewed, self.wall.now_ms())?;
         Ok(renewed)
     }
 }
 
 /// Rejects a certificate that peers would not accept or that is already due for renewal.
-fn fresh(renewed: &Identity, now_ms: u64) -> Result<Term, RenewalError> {
+fn check_fresh(renewed: &Identity, now_ms: u64) -> Result<ValidityPeriod, RenewalError> {
     renewed.check(now_ms)?;
-    let term = Term::of(renewed)?;
-    if term.is_due(now_ms) { Err(RenewalError::NoBetter) } else { Ok(term) }
+    let term = ValidityPeriod::of(renewed)?;
+    if term.is_due(now_ms) { Err(RenewalError::NotFresh) } else { Ok(term) }
 }
 
 /// Runs file I/O on a blocking thread.
@@ -274,9 +284,9 @@ async fn blocking<RT: AsyncRuntime, T: Send + 'static>(
 
 /// Persists an identity and then starts presenting it, so that a restarted node still has the key
 /// that its peers have seen.
-async fn adopt<RT: AsyncRuntime>(
+async fn install_identity<RT: AsyncRuntime>(
     credentials: &Credentials,
-    keeper: &Arc<dyn Keeper>,
+    keeper: &Arc<dyn SecretStore>,
     identity: Identity,
 ) -> Result<(), IdentityError> {
     let (kept, keeper) = (identity.clone(), keeper.clone());
@@ -293,7 +303,7 @@ async fn adopt<RT: AsyncRuntime>(
 ///
 /// Fails if a file cannot be read or written, or if signing fails.
 pub fn renew_at_start(
-    keeper: &dyn Keeper,
+    keeper: &dyn SecretStore,
     identity: &Identity,
     now_ms: u64,
 ) -> Result<Option<Identity>, IdentityError> {
@@ -350,7 +360,7 @@ mod tests {
         Validity { not_before_ms: from * DAY_MS, not_after_ms: until * DAY_MS }
     }
 
-    /// A mock `Keeper` that can simulate a full disk and records which certificate the node
+    /// A mock `SecretStore` that can simulate a full disk and records which certificate the node
     /// presents during each write.
     struct Kept {
         authority: Option<Authority>,
@@ -367,7 +377,7 @@ mod tests {
         }
     }
 
-    impl Keeper for Kept {
+    impl SecretStore for Kept {
         fn authority(&self) -> Result<Option<Authority>, IdentityError> {
             let pem = self.authority.as_ref().map(Authority::to_pem);
             let read = |pem: String| Authority::from_pem("memory".as_ref(), pem.as_bytes());
@@ -397,13 +407,13 @@ mod tests {
 
     #[test]
     fn renewal_is_due_with_quarter_of_lifetime_left() {
-        let term = Term::of(&identity(&authority(), days(70, 190))).unwrap();
-        assert_eq!(term, Term { begins_s: 70 * 86_400, expires_s: 190 * 86_400 });
+        let term = ValidityPeriod::of(&identity(&authority(), days(70, 190))).unwrap();
+        assert_eq!(term, ValidityPeriod { begins_s: 70 * 86_400, expires_s: 190 * 86_400 });
         for (day, is_due) in [(70, false), (159, false), (160, true), (190, true), (300, true)] {
             assert_eq!(term.is_due(day * DAY_MS), is_due, "day {day}");
         }
         assert!(term.is_due(69 * DAY_MS), "made by a clock that was ahead");
-        let of_1970 = Term::of(&identity(&authority(), days(0, 90))).unwrap();
+        let of_1970 = ValidityPeriod::of(&identity(&authority(), days(0, 90))).unwrap();
         assert_eq!(of_1970.begins_s, 0);
     }
 
@@ -411,10 +421,13 @@ mod tests {
     fn certificate_from_wrong_clock_is_rejected() {
         let authority = authority();
         let signed_at = |day: u64| identity(&authority, Validity::of_node(day * DAY_MS));
-        assert!(fresh(&signed_at(20_000), NOW_MS).is_ok());
-        assert!(fresh(&signed_at(19_950), NOW_MS).is_ok(), "it has ten days before it is due");
+        assert!(check_fresh(&signed_at(20_000), NOW_MS).is_ok());
+        assert!(
+            check_fresh(&signed_at(19_950), NOW_MS).is_ok(),
+            "it has ten days before it is due"
+        );
         for (day, expected) in [(19_930, "no better"), (19_900, "expired"), (20_031, "not valid")] {
-            let refused = fresh(&signed_at(day), NOW_MS).unwrap_err().to_string();
+            let refused = check_fresh(&signed_at(day), NOW_MS).unwrap_err().to_string();
             assert!(refused.contains(expected), "{refused}");
         }
     }
@@ -430,8 +443,9 @@ mod tests {
             let credentials = Credentials::new(old.clone(), Arc::new(Clock)).unwrap();
             let kept = Arc::new(Kept::new(None, is_full));
             *kept.credentials.lock().unwrap() = Some(credentials.clone());
-            let keeper: Arc<dyn Keeper> = kept.clone();
-            let adopted = adopt::<TokioRuntime>(&credentials, &keeper, new.clone()).await;
+            let keeper: Arc<dyn SecretStore> = kept.clone();
+            let adopted =
+                install_identity::<TokioRuntime>(&credentials, &keeper, new.clone()).await;
             assert_eq!(adopted.is_err(), is_full);
             assert_eq!(*kept.shown.lock().unwrap(), [old.certificate().clone()]);
             let expected = if is_full { &old } else { &new };

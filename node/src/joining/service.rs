@@ -17,11 +17,11 @@ use proto::api::v1::join_response::Result as Outcome;
 use proto::api::v1::joining_server::Joining;
 use tonic::{Request, Response, Status};
 
-use super::proof::proven;
+use super::proof::verified_token_hash;
 use super::rate_limit::RateLimit;
 use super::token::fixed;
 use crate::config::{Timing, is_address};
-use crate::identity::{Authority, ClusterId, Keeper, SigningRequest};
+use crate::identity::{Authority, ClusterId, SecretStore, SigningRequest};
 use crate::node::Node;
 use crate::peers::Peers;
 use crate::raft::stored::member_to_stored;
@@ -31,12 +31,12 @@ pub(crate) const MESSAGE_BYTES_MAX: usize = 4 << 10;
 
 /// Minimum interval between leader lookups for locally invalid tokens, so that bogus tokens cost
 /// the cluster almost nothing. A lagging node catches up within this time.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const LEADER_LOOKUP_INTERVAL: Duration = Duration::from_secs(1);
 
 pub struct JoiningService<RT: AsyncRuntime> {
     node: Node<RT>,
     peers: Peers<RT>,
-    keeper: Arc<dyn Keeper>,
+    keeper: Arc<dyn SecretStore>,
     principal: PrincipalId,
     timing: Timing,
     /// Rate-limits leader lookups for locally invalid tokens.
@@ -82,15 +82,22 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
     pub fn new(
         node: Node<RT>,
         peers: Peers<RT>,
-        keeper: Arc<dyn Keeper>,
+        keeper: Arc<dyn SecretStore>,
         principal: PrincipalId,
         timing: Timing,
     ) -> Self {
-        Self { node, peers, keeper, principal, timing, looks: RateLimit::new(LOOK_EVERY) }
+        Self {
+            node,
+            peers,
+            keeper,
+            principal,
+            timing,
+            looks: RateLimit::new(LEADER_LOOKUP_INTERVAL),
+        }
     }
 
-    async fn answer(&self, request: api::JoinRequest) -> Outcome {
-        let joiner = match self.read(request) {
+    async fn handle_join(&self, request: api::JoinRequest) -> Outcome {
+        let joiner = match self.parse_request(request) {
             Ok(joiner) => joiner,
             Err(refusal) => return Outcome::Refused(refusal),
         };
@@ -106,7 +113,7 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
             );
             return Outcome::Refused(refusal("join-too-old", words));
         }
-        if let Some(taken) = self.holder_of(&joiner) {
+        if let Some(taken) = self.check_address_conflict(&joiner) {
             return taken;
         }
         if let Err(why) = self.reach(&joiner).await {
@@ -141,7 +148,7 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
                 if !matches!(RT::timeout(COMMAND_DEADLINE, applied).await, Ok(Ok(()))) {
                     return self.elsewhere("this node ends");
                 }
-                self.welcome(&authority, node, &joiner)
+                self.issue_join_response(&authority, node, &joiner)
             }
             Answer::Committed { .. } => self.elsewhere("the cluster's answer makes no sense"),
             Answer::Refused { code, message, .. } => Outcome::Refused(refusal(&code, message)),
@@ -209,8 +216,8 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
         Err(format!("{address} cannot be reached: {why}"))
     }
 
-    fn read(&self, request: api::JoinRequest) -> Result<Joiner, api::JoinRefused> {
-        let hash = proven(&request);
+    fn parse_request(&self, request: api::JoinRequest) -> Result<Joiner, api::JoinRefused> {
+        let hash = verified_token_hash(&request);
         let api::JoinRequest { cluster, signing_request, address, incarnation, rules, .. } =
             request;
         let own = self.node.directory().own().cluster;
@@ -232,7 +239,7 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
 
     /// Rejects the joiner if another member already has its address. Checks the Raft membership,
     /// since the state lacks the initial members' addresses.
-    fn holder_of(&self, joiner: &Joiner) -> Option<Outcome> {
+    fn check_address_conflict(&self, joiner: &Joiner) -> Option<Outcome> {
         let view = self.node.state().view();
         let leaving = |node| view.centre().node(NodeId(node)).is_none_or(|known| known.leaving);
         let token = view.centre().tokens().find(|token| token.hash == joiner.hash);
@@ -248,7 +255,7 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
         Some(Outcome::Refused(refusal(taken.code(), taken.to_string())))
     }
 
-    fn welcome(&self, authority: &Authority, node: NodeId, joiner: &Joiner) -> Outcome {
+    fn issue_join_response(&self, authority: &Authority, node: NodeId, joiner: &Joiner) -> Outcome {
         let certificate = match authority.certify(node, &joiner.request, self.node.wall_ms()) {
             Ok(certificate) => certificate,
             Err(error) => {
@@ -301,7 +308,7 @@ impl<RT: AsyncRuntime> Joining for JoiningService<RT> {
         &self,
         request: Request<api::JoinRequest>,
     ) -> Result<Response<api::JoinResponse>, Status> {
-        let result = Some(self.answer(request.into_inner()).await);
+        let result = Some(self.handle_join(request.into_inner()).await);
         Ok(Response::new(api::JoinResponse { result }))
     }
 }

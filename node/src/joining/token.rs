@@ -15,7 +15,7 @@ use crate::identity::{ClusterId, sha256};
 /// Token prefix, including the format version.
 const PREFIX: &str = "qcj2.";
 /// Prefix of legacy tokens, whose secret was sent over the wire.
-const FORMER_PREFIX: &str = "qcj1.";
+const LEGACY_PREFIX: &str = "qcj1.";
 /// Length of the trailing checksum, in bytes.
 const CHECK_BYTES: usize = 4;
 /// Maximum token length: enough for five 259-byte addresses and the other fields.
@@ -57,7 +57,7 @@ impl Token {
         if text.len() > TEXT_BYTES_MAX {
             return Err(refused("it is too long to be a token"));
         }
-        if text.starts_with(FORMER_PREFIX) {
+        if text.starts_with(LEGACY_PREFIX) {
             return Err(refused("an older program made it; make one with the cluster's version"));
         }
         let coded = text.strip_prefix(PREFIX);

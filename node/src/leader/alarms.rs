@@ -33,21 +33,21 @@ use openraft_rt::{AsyncRuntime, Instant as _};
 
 use self::continuity::{Visibility, is_handled, keep_unproven};
 use self::due::due;
-use self::recent::{Recent, Served};
+use self::recent::{Recent, ServiceCounts};
 use self::rules::{
-    BEHIND_ALARM, CALENDAR_ENDS_WITHIN, ConnectorFacts, Facts, NodeFacts, QueueFacts, SiteFacts,
+    BEHIND_ALARM, CALENDAR_EXPIRY_WARNING, ConnectorFacts, Facts, NodeFacts, QueueFacts, SiteFacts,
     WebhookFacts, wanted,
 };
-use super::duties::Duties;
+use super::duties::LeaderTasks;
 use crate::peers::CLOCK_ERROR_MAX_MS;
 use crate::raft::NodeId;
 use crate::submit::Answer;
 
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
-impl<RT: AsyncRuntime> Duties<RT> {
+impl<RT: AsyncRuntime> LeaderTasks<RT> {
     /// Raises and clears alarms.
-    pub(super) async fn tell_what_is_wrong(self: Arc<Self>) {
+    pub(super) async fn run_alarms(self: Arc<Self>) {
         let mut before = None;
         // When this leader first saw each member, and each disconnected connector.
         let (mut known, mut gone) = (BTreeMap::new(), BTreeMap::new());
@@ -55,7 +55,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
         let mut answering = BTreeMap::new();
         loop {
             RT::sleep(LOOK_EVERY).await;
-            if !self.takes_part() || !self.leads_and_knows() {
+            if !self.is_unfenced() || !self.is_established_leader() {
                 (before, known, gone, recent, misplaced, answering) = Default::default();
                 continue;
             }
@@ -116,7 +116,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
             let standing: Vec<_> = standing.collect();
             let connectors = centre.gone_connectors().map(|(id, site)| (id.clone(), site.clone()));
             let connectors = connectors.collect();
-            let by = now.plus(CALENDAR_ENDS_WITHIN);
+            let by = now.plus(CALENDAR_EXPIRY_WARNING);
             let days_end = centre.settings().days_end().is_some_and(|end| end <= by);
             let outdated = centre.timetables().filter(|timetable| timetable.outdated);
             let outdated = outdated.map(|timetable| timetable.of.clone()).collect();
@@ -132,15 +132,15 @@ impl<RT: AsyncRuntime> Duties<RT> {
             let queues = board.queues_lately().into_iter().map(|lately| QueueFacts {
                 id: lately.queue.id().clone(),
                 target: lately.queue.config.target,
-                now: Served::of(&lately.now),
-                today: Served::of(&lately.today),
-                recent: Served::default(),
+                now: ServiceCounts::of(&lately.now),
+                today: ServiceCounts::of(&lately.today),
+                recent: ServiceCounts::default(),
                 longest_wait: lately.longest_wait,
                 is_unserved: lately.unserved > 0,
                 is_told: false,
             });
             let queues: Vec<_> = queues.collect();
-            let calendars = board.calendars_that_end(CALENDAR_ENDS_WITHIN);
+            let calendars = board.calendars_that_end(CALENDAR_EXPIRY_WARNING);
             (queues, calendars.into_iter().cloned().collect())
         });
         // An error means that the node is shutting down.
@@ -222,7 +222,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
         let copies = self.directory.copies();
         let others = self.neighbours.readings().into_keys();
         let others = others.filter_map(|node| Some((node, copies.of(node)?)));
-        others.chain(self.neighbours.own_disk_runs_at().map(|at| (self.node, at))).collect()
+        others.chain(self.neighbours.clone_addresses().map(|at| (self.node, at))).collect()
     }
 
     fn nodes(&self, known: &mut BTreeMap<NodeId, RT::Instant>) -> Vec<NodeFacts> {
@@ -230,7 +230,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
         let members = self.directory.all();
         known.retain(|node, _| members.iter().any(|(member, _)| member == node));
         let (voters, heard) = (self.voters(), self.neighbours.heard());
-        let (readings, right) = (self.neighbours.readings(), self.neighbours.with_right_clocks());
+        let (readings, right) = (self.neighbours.readings(), self.neighbours.accurate_readings());
         let own_error_ms = self.neighbours.clock_error_ms().unwrap_or(0);
         let facts = members.into_iter().filter_map(|(node, member)| {
             let is_own = node == self.node;

@@ -8,19 +8,19 @@ use std::time::Duration;
 use acd::command::ClusterCommand;
 use openraft_rt::{AsyncRuntime, Instant as _};
 
-use super::duties::Duties;
+use super::duties::LeaderTasks;
 use crate::peers::CLOCK_ERROR_MAX_MS;
 use crate::raft::NodeId;
 use crate::replica::Halt;
 
-const PROBE_EVERY: Duration = Duration::from_secs(1);
+const PROBE_INTERVAL: Duration = Duration::from_secs(1);
 /// Probe interval while the log is empty, since the first timestamp waits for the peers' clocks.
-const PROBE_EVERY_AT_FIRST: Duration = Duration::from_millis(50);
+const INITIAL_PROBE_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Delay after a failed leadership transfer. Writes are blocked during each attempt.
-const HAND_OVER_AGAIN_AFTER: Duration = Duration::from_secs(10);
+const TRANSFER_RETRY_DELAY: Duration = Duration::from_secs(10);
 
-impl<RT: AsyncRuntime> Duties<RT> {
+impl<RT: AsyncRuntime> LeaderTasks<RT> {
     /// Polls the peers' clocks. A leader with a wrong clock transfers leadership, and a leader
     /// whose log time is far behind corrects it.
     pub(super) async fn compare_clocks(self: Arc<Self>) {
@@ -31,9 +31,9 @@ impl<RT: AsyncRuntime> Duties<RT> {
             let before = (self.wall.now_ms(), RT::Instant::now());
             let applied = self.state.last_applied();
             self.neighbours.ask(&self.peers, &self.directory, &self.wall, applied).await;
-            if self.neighbours.say_removed() {
+            if self.neighbours.is_reported_removed() {
                 // Halting also ends the process.
-                self.leave_authority();
+                self.delete_ca_key();
                 self.state.halt(Halt::Removed);
                 return;
             }
@@ -42,7 +42,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
             let wall_ms = self.wall.now_ms();
             let passed = RT::Instant::now().saturating_duration_since(before.1).as_millis() as u64;
             let jumped = wall_ms.abs_diff(before.0 + passed) > CLOCK_ERROR_MAX_MS.unsigned_abs();
-            self.watch_round_trips(&mut slow);
+            self.warn_of_slow_peers(&mut slow);
             let error_ms = self.neighbours.clock_error_ms();
             // Without enough responses, keep the previous verdict.
             let fits = error_ms.map_or(fit, |error| error.abs() <= CLOCK_ERROR_MAX_MS);
@@ -74,11 +74,11 @@ impl<RT: AsyncRuntime> Duties<RT> {
                 if let Some(to) = self.lead.successor()
                     && !self.lead.hand_over(to, 2 * self.silence).await
                 {
-                    RT::sleep(HAND_OVER_AGAIN_AFTER).await;
+                    RT::sleep(TRANSFER_RETRY_DELAY).await;
                 }
             } else if self.leads()
                 && !jumped
-                && self.neighbours.majority_agrees(self.node, &self.voters())
+                && self.neighbours.has_clock_quorum(self.node, &self.voters())
                 && let Some(to) = self.clock.correction(wall_ms)
                 && !self.state.view().centre().is_replay()
             {
@@ -86,16 +86,16 @@ impl<RT: AsyncRuntime> Duties<RT> {
                 tracing::warn!(to_ms = to.0, ?answer, "log time was far behind; it is set");
             }
             let is_new = self.clock.is_new();
-            RT::sleep(if is_new { PROBE_EVERY_AT_FIRST } else { PROBE_EVERY }).await;
+            RT::sleep(if is_new { INITIAL_PROBE_INTERVAL } else { PROBE_INTERVAL }).await;
         }
     }
 
     /// Deletes the CA key from a removed node, unless it may be the last copy.
-    fn leave_authority(&self) {
+    fn delete_ca_key(&self) {
         if matches!(self.keeper.authority(), Ok(None)) {
             return;
         }
-        if !self.neighbours.say_authority_is_kept() {
+        if !self.neighbours.has_ca_key_holder() {
             return tracing::error!(
                 "this node was removed, and nobody has said that another one keeps the authority's \
                  key: it is still here. Unless a voter has authority.pem, carry it to the folder of \
@@ -109,7 +109,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
 
     /// Warns once about each peer whose round-trip time exceeds this node's timing. Late heartbeat
     /// responses make the cluster consider the leader lost.
-    fn watch_round_trips(&self, slow: &mut BTreeSet<NodeId>) {
+    fn warn_of_slow_peers(&self, slow: &mut BTreeSet<NodeId>) {
         for (node, reading) in self.neighbours.readings() {
             if reading.round_trip <= self.round_trip_max {
                 slow.remove(&node);

@@ -31,18 +31,18 @@ use openraft_rt::watch::WatchReceiver;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::peer::v1::{DrillServiceRequest, DrillServiceResponse, EndDrillRequest};
 
-use super::duties::Duties;
+use super::duties::LeaderTasks;
 use super::failure_detector::FailureDetector;
 use super::quorum::answers;
-use crate::drill::island_service::broken_rule;
+use crate::drill::island_service::violated_stop_rule;
 use crate::raft::stored::log_id_from_stored;
 use crate::raft::{LeaderId, LogId, NodeId};
 use crate::submit::Answer;
 
 /// Interval between checks and between ticks during a drill.
-const LOOK_EVERY: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// Interval at which the leader evaluates a drill or recalls the site.
-const STEP_EVERY: Duration = Duration::from_secs(1);
+const STEP_INTERVAL: Duration = Duration::from_secs(1);
 /// Timeout for a call to a node of the drilled site.
 const CALL_TIMEOUT: Duration = Duration::from_millis(800);
 /// Timeout for writing a drill command, after which the next check retries.
@@ -58,15 +58,15 @@ const EARLY_MS: u64 = 2_000;
 /// duration.
 const AFTERMATH_MAX_MS: u64 = 60_000;
 /// Maximum time to wait for the site to return to service before closing the report.
-const BACK_WITHIN_MS: u64 = 600_000;
+const RETURN_TIMEOUT_MS: u64 = 600_000;
 /// Maximum time to wait for the returned nodes to report their last applied entries.
-const SAID_WITHIN_MS: u64 = 30_000;
+const REPORT_TIMEOUT_MS: u64 = 30_000;
 /// Maximum time to wait for the site to merge its island.
-const GIVES_BACK_WITHIN_MS: u64 = 30_000;
+const MERGE_TIMEOUT_MS: u64 = 30_000;
 
 /// Interval between reminders to nodes that had not confirmed the drill's end when the report was
 /// closed.
-const REMIND_EVERY: Duration = Duration::from_secs(5);
+const REMINDER_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Local drill state kept between checks.
 #[derive(Default)]
@@ -87,9 +87,9 @@ struct Said {
     same: Option<bool>,
 }
 
-impl<RT: AsyncRuntime> Duties<RT> {
+impl<RT: AsyncRuntime> LeaderTasks<RT> {
     /// Waits until a drill is running.
-    async fn drill_begins(&self) {
+    async fn wait_for_drill(&self) {
         loop {
             let mut applied = pin!(self.state.next_applied());
             applied.as_mut().enable();
@@ -98,21 +98,21 @@ impl<RT: AsyncRuntime> Duties<RT> {
             }
             applied.await;
             // Throttle the check, since entries can arrive by the thousand.
-            RT::sleep(LOOK_EVERY).await;
+            RT::sleep(POLL_INTERVAL).await;
         }
     }
 
     /// Writes ticks during a drill, so that the longest gap in the log measures write
     /// unavailability regardless of user activity.
-    pub(super) async fn keep_drills_measured(self: Arc<Self>) {
+    pub(super) async fn tick_during_drills(self: Arc<Self>) {
         let mut before = 0;
         loop {
-            self.drill_begins().await;
-            RT::sleep(LOOK_EVERY).await;
+            self.wait_for_drill().await;
+            RT::sleep(POLL_INTERVAL).await;
             let applied = self.state.last_applied();
             let was_still = std::mem::replace(&mut before, applied) == applied;
             let is_running = || self.state.view().centre().running_drill().is_some();
-            if was_still && self.takes_part() && self.leads() && is_running() {
+            if was_still && self.is_unfenced() && self.leads() && is_running() {
                 // Ignore failures; they are what the ticks measure.
                 let _ = self.write(ClusterCommand::Tick).await;
             }
@@ -120,21 +120,21 @@ impl<RT: AsyncRuntime> Duties<RT> {
     }
 
     /// Supervises running drills and ensures that they end.
-    pub(super) async fn look_after_drills(self: Arc<Self>) {
+    pub(super) async fn supervise_drills(self: Arc<Self>) {
         let started = RT::Instant::now();
         let since = |at: RT::Instant| at.saturating_duration_since(started);
         let mut detector = FailureDetector::new(self.node, self.site_delays);
         let mut memory = Memory::default();
         let mut stepped = Duration::ZERO;
         loop {
-            RT::sleep(LOOK_EVERY).await;
+            RT::sleep(POLL_INTERVAL).await;
             let drill = self.state.view().centre().running_drill().cloned();
             let Some(drill) = drill else {
                 detector.end();
-                self.drill_begins().await;
+                self.wait_for_drill().await;
                 continue;
             };
-            if !self.takes_part() {
+            if !self.is_unfenced() {
                 detector.end();
                 continue;
             }
@@ -154,19 +154,21 @@ impl<RT: AsyncRuntime> Duties<RT> {
             let calls_at_once = drill.aborted.is_some() && !memory.abort_is_told;
             if calls_at_once {
                 memory.abort_is_told = true;
-                self.call_back(&drill, &mut memory).await;
+                self.recall_site(&drill, &mut memory).await;
             }
-            if now.saturating_sub(stepped) < STEP_EVERY {
+            if now.saturating_sub(stepped) < STEP_INTERVAL {
                 continue;
             }
             stepped = now;
             let at = self.clock.reading();
-            match (drill.phase(at), self.leads_and_knows()) {
-                (Phase::Failing, true) => self.judge(&drill, &detector).await,
-                (Phase::Recovering, true) => self.close(&drill, at, &mut memory).await,
-                (Phase::Failing | Phase::Recovering, false) if self.sees_nobody_lead(now).await => {
+            match (drill.phase(at), self.is_established_leader()) {
+                (Phase::Failing, true) => self.enforce_stop_rules(&drill, &detector).await,
+                (Phase::Recovering, true) => self.close_drill(&drill, at, &mut memory).await,
+                (Phase::Failing | Phase::Recovering, false)
+                    if self.is_leaderless_too_long(now).await =>
+                {
                     tracing::error!(drill = %drill.id, "nobody leads: the city is called back");
-                    self.call_back(&drill, &mut memory).await;
+                    self.recall_site(&drill, &mut memory).await;
                 }
                 _ => {}
             }
@@ -175,17 +177,17 @@ impl<RT: AsyncRuntime> Duties<RT> {
 
     /// Notifies the last drill's nodes that it has ended, until each confirms to this leader. A
     /// node that was down or had a wrong clock may come back still fenced.
-    pub(super) async fn remind_of_the_end(self: Arc<Self>) {
+    pub(super) async fn resend_drill_end(self: Arc<Self>) {
         let mut answered: (Option<LeaderId>, u64, BTreeSet<NodeId>) = Default::default();
         loop {
-            RT::sleep(REMIND_EVERY).await;
+            RT::sleep(REMINDER_INTERVAL).await;
             let drill = {
                 let view = self.state.view();
                 let last = view.centre().drills().last().filter(|drill| drill.ended.is_some());
                 last.map(|drill| (drill.id.0, drill.nodes.clone()))
             };
             let Some((drill, nodes)) =
-                drill.filter(|_| self.takes_part() && self.leads_and_knows())
+                drill.filter(|_| self.is_unfenced() && self.is_established_leader())
             else {
                 continue;
             };
@@ -194,31 +196,32 @@ impl<RT: AsyncRuntime> Duties<RT> {
                 answered = (leader, drill, BTreeSet::new());
             }
             let left = nodes.iter().map(|node| node.0).filter(|node| !answered.2.contains(node));
-            let heard = self.tell(drill, left).await;
+            let heard = self.notify_drill_end(drill, left).await;
             answered.2.extend(heard.into_iter().map(|(node, _)| node));
         }
     }
 
-    pub(super) fn takes_part(&self) -> bool {
+    pub(super) fn is_unfenced(&self) -> bool {
         self.fence.standing().is_none()
     }
 
     /// Returns whether this node is the leader, has a quorum and has applied all entries of earlier
     /// terms.
-    pub(super) fn leads_and_knows(&self) -> bool {
+    pub(super) fn is_established_leader(&self) -> bool {
         let Some((leader, answered)) = super::last_answer(&self.raft) else { return false };
-        let is_heard = RT::Instant::now().saturating_duration_since(answered) < self.leaderless();
+        let is_heard =
+            RT::Instant::now().saturating_duration_since(answered) < self.leaderless_threshold();
         let applied = self.state.view().applied();
         is_heard && applied.is_some_and(|id| *id.committed_leader_id() == leader)
     }
 
-    fn leaderless(&self) -> Duration {
+    fn leaderless_threshold(&self) -> Duration {
         (LEADERLESS_LEASES * self.silence).max(LEADERLESS_MIN)
     }
 
     /// Returns whether there has been no leader, or no quorum for this leader, for much longer than
     /// an election takes. `running` is how long this node has been watching.
-    async fn sees_nobody_lead(&self, running: Duration) -> bool {
+    async fn is_leaderless_too_long(&self, running: Duration) -> bool {
         let since = |at: RT::Instant| RT::Instant::now().saturating_duration_since(at);
         let silent = match super::last_answer(&self.raft) {
             Some((_, answered)) => Some(since(answered)),
@@ -230,12 +233,12 @@ impl<RT: AsyncRuntime> Duties<RT> {
                 heard.into_iter().chain(self.clock.since_attended()).min()
             }
         };
-        silent.unwrap_or(running) > self.leaderless()
+        silent.unwrap_or(running) > self.leaderless_threshold()
     }
 
     /// Aborts the drill if it must not continue.
-    async fn judge(&self, drill: &Drill, detector: &FailureDetector) {
-        let Some(why) = self.must_stop(drill, detector).await else { return };
+    async fn enforce_stop_rules(&self, drill: &Drill, detector: &FailureDetector) {
+        let Some(why) = self.abort_reason(drill, detector).await else { return };
         tracing::warn!(drill = %drill.id, why, "the drill is aborted");
         // The reason consists of ids and numbers, so it should be a valid label. If not, abort
         // anyway.
@@ -250,7 +253,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
 
     /// Returns the reason to abort a drill, if any: another voter or site is failing, or a stop
     /// rule has triggered.
-    async fn must_stop(&self, drill: &Drill, detector: &FailureDetector) -> Option<String> {
+    async fn abort_reason(&self, drill: &Drill, detector: &FailureDetector) -> Option<String> {
         let silent = |node: &NodeId| {
             let is_there = drill.nodes.contains(&acd::ids::NodeId(*node));
             !is_there && detector.silence(*node) >= self.site_delays.suspect
@@ -273,7 +276,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
             let view = self.state.view();
             let centre = view.centre();
             let board = drill.plan.stop.longest_wait.map(|_| centre.board());
-            (unwell_city(centre, drill), board)
+            (unhealthy_site_reason(centre, drill), board)
         };
         if unwell.is_some() {
             return unwell;
@@ -285,7 +288,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
                 longest.ok().flatten()
             }
         };
-        broken_rule(drill, longest, &self.query_islands(drill).await)
+        violated_stop_rule(drill, longest, &self.query_islands(drill).await)
     }
 
     /// Queries the service on the drilled site's islands, if a stop rule needs it. Nodes that do not answer are left out: they
@@ -305,8 +308,8 @@ impl<RT: AsyncRuntime> Duties<RT> {
     }
 
     /// Recalls the site and closes the report once the site is back in service.
-    async fn close(&self, drill: &Drill, now: LogTime, memory: &mut Memory) {
-        self.call_back(drill, memory).await;
+    async fn close_drill(&self, drill: &Drill, now: LogTime, memory: &mut Memory) {
+        self.recall_site(drill, memory).await;
         for said in memory.said.values_mut() {
             // Compare now, since the entry may have been purged by the time the report is closed.
             if let (None, Some(id)) = (said.same, said.applied) {
@@ -328,15 +331,15 @@ impl<RT: AsyncRuntime> Duties<RT> {
         };
         // The site merges its island once it is back in service.
         let has_all = !islands.is_empty() && islands.iter().all(|island| island.whole);
-        let is_new = drill.facts.active.is_some_and(|at| now.since(at).0 < GIVES_BACK_WITHIN_MS);
+        let is_new = drill.facts.active.is_some_and(|at| now.since(at).0 < MERGE_TIMEOUT_MS);
         let gives_back = drill.island && is_new && !has_all;
         let have_said = drill.nodes.iter().all(|node| memory.said.contains_key(&node.0));
         let aftermath = drill.plan.duration.0.min(AFTERMATH_MAX_MS);
         let is_done = is_settled
             && !gives_back
             && since_ms >= aftermath
-            && (have_said || since_ms >= aftermath + SAID_WITHIN_MS);
-        if !is_done && since_ms < BACK_WITHIN_MS {
+            && (have_said || since_ms >= aftermath + REPORT_TIMEOUT_MS);
+        if !is_done && since_ms < RETURN_TIMEOUT_MS {
             return;
         }
         let mut logs = Vec::new();
@@ -353,8 +356,9 @@ impl<RT: AsyncRuntime> Duties<RT> {
     }
 
     /// Notifies the site's nodes that the drill has ended and records their last applied entries.
-    async fn call_back(&self, drill: &Drill, memory: &mut Memory) {
-        let mut said = self.tell(drill.id.0, drill.nodes.iter().map(|node| node.0)).await;
+    async fn recall_site(&self, drill: &Drill, memory: &mut Memory) {
+        let mut said =
+            self.notify_drill_end(drill.id.0, drill.nodes.iter().map(|node| node.0)).await;
         if drill.nodes.contains(&acd::ids::NodeId(self.node)) {
             said.push((self.node, self.fence.cut_off_at(drill.id)));
         }
@@ -367,7 +371,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
 
     /// Notifies nodes that a drill has ended. Returns the last applied entry of each node that
     /// responds.
-    async fn tell(
+    async fn notify_drill_end(
         &self,
         drill: u64,
         nodes: impl Iterator<Item = NodeId>,
@@ -404,7 +408,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
 }
 
 /// Returns a human-readable message if another site is out of service.
-fn unwell_city(centre: &Centre, drill: &Drill) -> Option<String> {
+fn unhealthy_site_reason(centre: &Centre, drill: &Drill) -> Option<String> {
     let mut sites: Vec<_> = centre.tables().sites().filter(|s| s.id() != drill.site()).collect();
     sites.sort_by_key(|site| site.id());
     let unwell = sites.into_iter().find(|s| s.silent || s.state != SiteState::Active)?;

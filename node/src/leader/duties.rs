@@ -17,10 +17,10 @@ use super::pulse::Pulse;
 use super::{Leadership, last_answer};
 use crate::config::{SiteDelays, Timing};
 use crate::drill::Fence;
-use crate::founding::Founding;
-use crate::identity::{Keeper, KeyKept};
+use crate::founding::BootstrapConfig;
+use crate::identity::{CaKeyPresence, SecretStore};
 use crate::log_time::LogClock;
-use crate::peers::{Directory, Neighbours, OwnVitals, Past, Peers};
+use crate::peers::{Directory, OwnVitals, Past, PeerProbes, Peers};
 use crate::raft::NodeId;
 use crate::replica::{Raft, SnapshotDue, State};
 use crate::seams::WallClock;
@@ -28,9 +28,9 @@ use crate::shutdown::Shutdown;
 use crate::submit::{Answer, CommandRouter};
 
 /// Minimum interval between ticks.
-const TICK_EVERY: Duration = Duration::from_millis(10);
+const TICK_INTERVAL: Duration = Duration::from_millis(10);
 
-pub struct Duties<RT: AsyncRuntime> {
+pub struct LeaderTasks<RT: AsyncRuntime> {
     pub raft: Raft<RT>,
     pub node: NodeId,
     pub principal: PrincipalId,
@@ -40,7 +40,7 @@ pub struct Duties<RT: AsyncRuntime> {
     pub wall: Arc<dyn WallClock>,
     pub directory: Directory,
     pub peers: Peers<RT>,
-    pub neighbours: Neighbours,
+    pub neighbours: PeerProbes,
     pub vitals: OwnVitals,
     pub past: Past,
     pub lead: Leadership<RT>,
@@ -55,33 +55,33 @@ pub struct Duties<RT: AsyncRuntime> {
     pub round_trip_max: Duration,
     /// Whether a drill has isolated this node.
     pub fence: Fence,
-    pub keeper: Arc<dyn Keeper>,
-    pub key_kept: KeyKept,
+    pub keeper: Arc<dyn SecretStore>,
+    pub key_kept: CaKeyPresence,
     pub shutdown: Shutdown,
     /// Injected bug for mutation tests: an incorrect voter selection.
     #[cfg(any(debug_assertions, feature = "mutations"))]
-    pub wrong_voters: Option<crate::replica::WrongVoters>,
+    pub wrong_voters: Option<crate::replica::VoterMutation>,
 }
 
-impl<RT: AsyncRuntime> Duties<RT> {
+impl<RT: AsyncRuntime> LeaderTasks<RT> {
     /// Starts all tasks, which run until shutdown.
     pub fn start(
         self,
         leadership: Arc<Notify>,
         snapshot_due: SnapshotDue,
-        founding: Option<Founding>,
+        founding: Option<BootstrapConfig>,
     ) {
         let duties = Arc::new(self);
-        duties.begin(duties.clone().keep_time());
+        duties.begin(duties.clone().drive_pulse());
         duties.begin(duties.clone().follow_membership(leadership));
         duties.begin(duties.clone().watch_quorum());
         duties.begin(duties.clone().watch_sites());
-        duties.begin(duties.clone().move_members());
+        duties.begin(duties.clone().reconcile_membership());
         duties.begin(duties.clone().place_leader());
-        duties.begin(duties.clone().look_after_drills());
-        duties.begin(duties.clone().keep_drills_measured());
-        duties.begin(duties.clone().remind_of_the_end());
-        duties.begin(duties.clone().tell_what_is_wrong());
+        duties.begin(duties.clone().supervise_drills());
+        duties.begin(duties.clone().tick_during_drills());
+        duties.begin(duties.clone().resend_drill_end());
+        duties.begin(duties.clone().run_alarms());
         duties.begin(duties.clone().extend_timetables());
         duties.begin(duties.clone().tick());
         duties.begin(duties.clone().compare_clocks());
@@ -108,7 +108,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
     /// Submits a command as the leader. It is never forwarded, because a new leader must make its
     /// own decisions.
     pub(super) async fn write(&self, command: impl Into<Command>) -> Answer {
-        self.router.call_here(&Submission::new(self.principal.clone(), command.into())).await
+        self.router.call_local(&Submission::new(self.principal.clone(), command.into())).await
     }
 
     /// Keeps the member directory in sync with the Raft membership, and wakes the batcher when
@@ -125,7 +125,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
             // Keep the initial members until Raft is initialised or a leader has made contact.
             if !members.is_empty() {
                 self.directory.replace(members);
-                self.peers.forget_strangers();
+                self.peers.disconnect_former_members();
             }
             leadership.notify_one();
             if metrics.changed().await.is_err() {
@@ -139,7 +139,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
         loop {
             self.pulse.beat().await;
             if let Some((leader, answered)) = last_answer(&self.raft) {
-                self.clock.answered_by_quorum(leader, answered, self.silence);
+                self.clock.on_quorum_response(leader, answered, self.silence);
             }
         }
     }
@@ -172,7 +172,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
             let started = RT::Instant::now();
             // Ignore the result; the next iteration rereads the state.
             let _ = self.write(ClusterCommand::Tick).await;
-            RT::sleep_until(started + TICK_EVERY).await;
+            RT::sleep_until(started + TICK_INTERVAL).await;
         }
     }
 

@@ -31,7 +31,7 @@ use crate::raft::{LeaderId, NodeId};
 /// Divisor of the suspect delay that caps how much of a quorum outage counts as quorum time,
 /// leaving the remaining nodes the rest of the delay to respond. A quorum response older than the
 /// same fraction is stale.
-const SUSPECT_PARTS: u32 = 2;
+const SUSPECT_DELAY_DIVISOR: u32 = 2;
 
 /// Maximum lag, in entries, at which a node counts as caught up. Under load, this many are in
 /// flight to every node (`batches_in_flight`).
@@ -135,7 +135,7 @@ impl FailureDetector {
         }
         let term = self.term.get_or_insert_with(|| Term::begin(leader, quorum));
         let passed = quorum.saturating_sub(term.quorum);
-        term.heard += passed.min(self.delays.suspect / SUSPECT_PARTS);
+        term.heard += passed.min(self.delays.suspect / SUSPECT_DELAY_DIVISOR);
         term.quorum = term.quorum.max(quorum);
         let before = std::mem::take(&mut term.nodes);
         let heard = term.heard;
@@ -172,7 +172,7 @@ impl FailureDetector {
         let (own, delays) = (self.own, self.delays);
         let term = self.term.as_mut()?;
         // Without a recent quorum, a finding might be stale by the time it commits.
-        if now.saturating_sub(term.quorum) > delays.suspect / SUSPECT_PARTS {
+        if now.saturating_sub(term.quorum) > delays.suspect / SUSPECT_DELAY_DIVISOR {
             return None;
         }
         let sites = expected(centre, own, |node| term.nodes.contains_key(&node))?;

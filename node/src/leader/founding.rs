@@ -11,29 +11,29 @@ use acd::ids::{RequestId, Revision};
 use acd::text::Label;
 use openraft_rt::AsyncRuntime;
 
-use super::duties::Duties;
-use crate::founding::Founding;
+use super::duties::LeaderTasks;
+use crate::founding::BootstrapConfig;
 use crate::submit::Answer;
 
 /// Interval between bootstrap steps.
-const FOUND_EVERY: Duration = Duration::from_millis(100);
+const BOOTSTRAP_STEP_INTERVAL: Duration = Duration::from_millis(100);
 
-impl<RT: AsyncRuntime> Duties<RT> {
+impl<RT: AsyncRuntime> LeaderTasks<RT> {
     /// Writes the initial members. Each step derives from the state, so a new leader continues
     /// where the old one stopped.
-    pub(super) async fn found(self: Arc<Self>, founding: Founding) {
+    pub(super) async fn found(self: Arc<Self>, founding: BootstrapConfig) {
         // Log each rejection once, not ten times a second.
         let mut refused: Option<String> = None;
         loop {
-            RT::sleep(FOUND_EVERY).await;
+            RT::sleep(BOOTSTRAP_STEP_INTERVAL).await;
             if !self.leads() {
                 // Another leader is bootstrapping the cluster or has finished.
-                if self.founding_step(&founding).is_none() {
+                if self.bootstrap_step(&founding).is_none() {
                     return;
                 }
                 continue;
             }
-            let Some(step) = self.founding_step(&founding) else { return };
+            let Some(step) = self.bootstrap_step(&founding) else { return };
             let answer = self.router.call(&step).await;
             if let Answer::Refused { code, message, .. } = answer
                 && refused.replace(code.clone()) != Some(code.clone())
@@ -44,7 +44,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
     }
 
     /// Returns the next bootstrap step, or `None` once the bootstrap is complete.
-    fn founding_step(&self, founding: &Founding) -> Option<Submission> {
+    fn bootstrap_step(&self, founding: &BootstrapConfig) -> Option<Submission> {
         next_step(founding, self.lead.rules, self.state.view().centre())
     }
 }
@@ -54,7 +54,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
 ///
 /// Progress is measured by the last assigned node id rather than the node count, so that a node
 /// removed in the meantime, or its site, is not added again.
-fn next_step(founding: &Founding, rules: u32, centre: &Centre) -> Option<Submission> {
+fn next_step(founding: &BootstrapConfig, rules: u32, centre: &Centre) -> Option<Submission> {
     let given = centre.last_node();
     let next = founding.members.get(usize::try_from(given).ok()?)?;
     let mut sites = founding.members.iter().map(|member| &member.site);
@@ -82,19 +82,19 @@ mod tests {
     use acd::time::LogTime;
 
     use super::*;
-    use crate::founding::Founder;
+    use crate::founding::InitialMember;
     use crate::identity::ClusterId;
 
     const RULES: u32 = acd::limits::CLUSTER_VERSION_MAX;
 
-    fn founding(sites: &[&str]) -> Founding {
-        let members = (1..).zip(sites).map(|(number, site)| Founder {
+    fn founding(sites: &[&str]) -> BootstrapConfig {
+        let members = (1..).zip(sites).map(|(number, site)| InitialMember {
             node: NodeId(number),
             site: SiteId::new(site).unwrap(),
             address: format!("127.0.0.{number}:7400"),
             incarnation: u128::from(number),
         });
-        Founding {
+        BootstrapConfig {
             cluster: ClusterId(7),
             name: Label::new("test").unwrap(),
             admin: PrincipalId::new("olena").unwrap(),

@@ -13,18 +13,18 @@ use acd::ids::{CalendarId, Revision};
 use acd::rejection::Rejection;
 use acd::time::{LogTime, Millis};
 use acd::timetable::{Rules, Timetable};
-use hours::{Compiled, InvalidZone, LocalHours, OutOfTime, Zone, compile, day_starts};
+use hours::{CompiledHours, InvalidZone, LocalHours, TimeOutOfRange, Zone, compile, day_starts};
 use openraft_rt::AsyncRuntime;
 
-use super::duties::Duties;
+use super::duties::LeaderTasks;
 
-const LOOK_EVERY: Duration = Duration::from_secs(60);
+const CHECK_INTERVAL: Duration = Duration::from_secs(60);
 /// Remaining coverage below which a timetable is extended: half of the computed period, long before
 /// an alarm would be raised.
-const LEFT_MIN: Millis = Millis::days(200);
+const COVERAGE_MIN: Millis = Millis::days(200);
 
 /// A timetable that is due for extension, with its rules.
-struct Due {
+struct DueTimetable {
     /// The calendar, or `None` for the reporting days.
     of: Option<CalendarId>,
     revision: Revision,
@@ -34,13 +34,13 @@ struct Due {
 /// Rules that could not be evaluated, with the error.
 type Failures = BTreeMap<Option<CalendarId>, (Rules, String)>;
 
-impl<RT: AsyncRuntime> Duties<RT> {
+impl<RT: AsyncRuntime> LeaderTasks<RT> {
     /// Extends timetables that expire soon.
     pub(super) async fn extend_timetables(self: Arc<Self>) {
         let mut told = Failures::new();
         loop {
-            RT::sleep(LOOK_EVERY).await;
-            if !self.takes_part() || !self.leads_and_knows() {
+            RT::sleep(CHECK_INTERVAL).await;
+            if !self.is_unfenced() || !self.is_established_leader() {
                 continue;
             }
             let (now, due) = {
@@ -49,7 +49,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
             };
             let mut failures = Failures::new();
             for due in due {
-                match work_out(&due, now) {
+                match compute_extension(&due, now) {
                     // Ignore the result; the next iteration rereads the state.
                     Ok(command) => drop(self.write(command).await),
                     Err(error) => {
@@ -75,8 +75,8 @@ fn news<'a>(
     news.map(|(of, (_, error))| (of.as_ref(), error.as_str()))
 }
 
-fn due(centre: &Centre) -> Vec<Due> {
-    let soon = centre.now().plus(LEFT_MIN);
+fn due(centre: &Centre) -> Vec<DueTimetable> {
+    let soon = centre.now().plus(COVERAGE_MIN);
     let timetables = centre.timetables().filter(|timetable| !timetable.outdated);
     let due = timetables.filter_map(|Timetable { of, rules, .. }| {
         let (until, revision) = match of {
@@ -89,7 +89,7 @@ fn due(centre: &Centre) -> Vec<Due> {
                 (last.copied().unwrap_or_default(), centre.settings_revision())
             }
         };
-        (until < soon).then(|| Due { of: of.clone(), revision, rules: rules.clone() })
+        (until < soon).then(|| DueTimetable { of: of.clone(), revision, rules: rules.clone() })
     });
     due.collect()
 }
@@ -107,16 +107,17 @@ enum Error {
     #[error("{0}")]
     Zone(#[from] InvalidZone),
     #[error("{0}")]
-    Time(#[from] OutOfTime),
+    Time(#[from] TimeOutOfRange),
     #[error("{0}")]
     Refused(#[from] Rejection),
 }
 
-fn work_out(due: &Due, now: LogTime) -> Result<ClusterCommand, Error> {
-    let Due { of, revision, rules } = due;
+fn compute_extension(due: &DueTimetable, now: LogTime) -> Result<ClusterCommand, Error> {
+    let DueTimetable { of, revision, rules } = due;
     Ok(match of {
         Some(calendar) => {
-            let Compiled { open, covers_until } = compile(&LocalHours::from_rules(rules)?, now)?;
+            let CompiledHours { open, covers_until } =
+                compile(&LocalHours::from_rules(rules)?, now)?;
             let (calendar, revision) = (calendar.clone(), *revision);
             ClusterCommand::ExtendCalendar { calendar, revision, open, covers_until }
         }
@@ -181,7 +182,7 @@ mod tests {
         let now = due(&centre);
         assert_eq!(now.len(), 2);
         for due in now {
-            apply(&mut centre, "node-1", work_out(&due, LogTime(NOW)).unwrap().into());
+            apply(&mut centre, "node-1", compute_extension(&due, LogTime(NOW)).unwrap().into());
         }
         assert!(due(&centre).is_empty());
         let (calendar, revision) = centre.calendar(&id).unwrap();

@@ -19,8 +19,8 @@ use proto::api::v1::island_status::State;
 use proto::peer::v1::MembersRequest;
 use tonic::Code;
 
-use self::plan::{PlanInput, Step, is_replaced, next, next_move, wishes};
-use super::duties::Duties;
+use self::plan::{PlanInput, Step, is_replaced, next, next_address_change, wishes};
+use super::duties::LeaderTasks;
 use super::failure_detector::FailureDetector;
 use super::quorum::answers;
 use crate::raft::{LeaderId, LogId, Member, NodeId};
@@ -31,10 +31,10 @@ const LOOK_EVERY: Duration = Duration::from_secs(1);
 const CAUGHT_UP_WITHIN: u64 = 64;
 /// Quorum time without a response after which a voter is considered permanently gone and is
 /// replaced by a learner.
-const GONE_AFTER: Duration = Duration::from_secs(15 * 60);
+const VOTER_GONE_TIMEOUT: Duration = Duration::from_secs(15 * 60);
 const STEP_TIMEOUT: Duration = Duration::from_secs(10);
 /// Timeout for querying whether a node has an island.
-const TELLS_WITHIN: Duration = Duration::from_millis(500);
+const ISLAND_QUERY_TIMEOUT: Duration = Duration::from_millis(500);
 /// Timeout for a leadership transfer.
 const HAND_OVER: Duration = Duration::from_secs(1);
 /// Initial retry delay after a failed step. Doubles with each failure.
@@ -43,7 +43,7 @@ const AGAIN_AFTER: Duration = Duration::from_secs(1);
 const AGAIN_AFTER_MAX: Duration = Duration::from_secs(60);
 /// Maximum retry delay for an address change. The machine may be in transit, and once it starts it
 /// is unreachable until the change succeeds.
-const MOVED_AGAIN_AFTER_MAX: Duration = Duration::from_secs(5);
+const MOVE_RETRY_DELAY_MAX: Duration = Duration::from_secs(5);
 
 /// Leader-local state kept between checks.
 struct Memory {
@@ -63,9 +63,9 @@ struct Membership {
     lags: BTreeMap<NodeId, u64>,
 }
 
-impl<RT: AsyncRuntime> Duties<RT> {
+impl<RT: AsyncRuntime> LeaderTasks<RT> {
     /// Moves the Raft membership towards the desired one, one step at a time.
-    pub(super) async fn move_members(self: Arc<Self>) {
+    pub(super) async fn reconcile_membership(self: Arc<Self>) {
         let started = RT::Instant::now();
         let since = |at: RT::Instant| at.saturating_duration_since(started);
         let mut detector = FailureDetector::new(self.node, self.site_delays);
@@ -95,10 +95,10 @@ impl<RT: AsyncRuntime> Duties<RT> {
                 Some((Step::Move(node, _), ..)) => Some(*node),
                 _ => None,
             };
-            let moves = || next_move(&sight.wishes, &membership.members, last);
+            let moves = || next_address_change(&sight.wishes, &membership.members, last);
             let Some(step) = next(&sight).or_else(moves) else { continue };
             let is_move = matches!(step, Step::Move(..));
-            let longest = if is_move { MOVED_AGAIN_AFTER_MAX } else { AGAIN_AFTER_MAX };
+            let longest = if is_move { MOVE_RETRY_DELAY_MAX } else { AGAIN_AFTER_MAX };
             let is_again =
                 |failed: &Step| *failed == step || (is_move && matches!(failed, Step::Move(..)));
             let (pause, is_first) = match &memory.failed {
@@ -106,7 +106,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
                 Some((failed, _, pause)) if is_again(failed) => ((2 * *pause).min(longest), false),
                 _ => (AGAIN_AFTER, true),
             };
-            memory.failed = match self.take_step(&step, answers.leader, &membership).await {
+            memory.failed = match self.execute_step(&step, answers.leader, &membership).await {
                 Ok(()) => {
                     tracing::info!(?step, "the membership has changed");
                     None
@@ -156,7 +156,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
         };
         let ready = close.iter().filter(ready).copied().chain([self.node]).collect();
         let gone = membership.members.keys().copied();
-        let gone = gone.filter(|node| detector.silence(*node) >= GONE_AFTER).collect();
+        let gone = gone.filter(|node| detector.silence(*node) >= VOTER_GONE_TIMEOUT).collect();
         before.close = close;
         let centre = view.centre();
         let wishes = wishes(centre);
@@ -200,7 +200,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
 
     /// Returns the log ranges for which each node last reported missing records.
     fn lacking(&self) -> BTreeMap<NodeId, Vec<RangeInclusive<u64>>> {
-        let mut lacking = self.neighbours.lacking_records();
+        let mut lacking = self.neighbours.missing_record_ranges();
         lacking.insert(self.node, self.vitals.records.lacking());
         lacking
     }
@@ -241,7 +241,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
         let ask = |(node, member): (NodeId, Member)| async move {
             let mut islands = peers.islands(node, &member);
             let asked = islands.get_island(GetIslandRequest {});
-            let has_one = match RT::timeout(TELLS_WITHIN, asked).await {
+            let has_one = match RT::timeout(ISLAND_QUERY_TIMEOUT, asked).await {
                 Ok(Ok(told)) => {
                     let island = told.into_inner().island;
                     island.is_some_and(|island| island.state() != State::GivenBack)
@@ -260,12 +260,16 @@ impl<RT: AsyncRuntime> Duties<RT> {
     /// Applies the injected bug, if any, to the planner's input.
     #[cfg(any(debug_assertions, feature = "mutations"))]
     fn mutated(&self, sight: PlanInput) -> PlanInput {
-        use crate::replica::WrongVoters;
+        use crate::replica::VoterMutation;
         let silent = || sight.voters.difference(&sight.ready).copied().collect();
         match self.wrong_voters {
             None => sight,
-            Some(WrongVoters::Early) => PlanInput { ready: sight.members.clone(), ..sight },
-            Some(WrongVoters::Fewer) => PlanInput { gone: silent(), shrinks: true, ..sight },
+            Some(VoterMutation::PromoteEarly) => {
+                PlanInput { ready: sight.members.clone(), ..sight }
+            }
+            Some(VoterMutation::DemoteUnresponsive) => {
+                PlanInput { gone: silent(), shrinks: true, ..sight }
+            }
         }
     }
 
@@ -302,7 +306,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
         }
     }
 
-    async fn take_step(
+    async fn execute_step(
         &self,
         step: &Step,
         leader: LeaderId,
@@ -323,7 +327,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
                     other => Err(format!("{other:?}")),
                 };
             }
-            Step::HandOver(heirs) => {
+            Step::TransferLeadership(heirs) => {
                 let moving = self.lead.moving.try_lock();
                 let _moving = moving.map_err(|_| "the lead moves already")?;
                 let best = self.lead.successor().filter(|node| heirs.contains(node));

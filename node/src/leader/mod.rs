@@ -16,10 +16,10 @@ mod sites;
 mod term;
 mod upgrade;
 
-pub use duties::Duties;
+pub use duties::LeaderTasks;
 pub(crate) use hours::time_zone;
 pub use leadership::{Leadership, Transferred};
 pub use pulse::Pulse;
 pub use quorum::last_answer;
 pub use term::{Progress, Terms};
-pub use upgrade::MemberProgram;
+pub use upgrade::MemberRelease;

@@ -21,7 +21,7 @@ use openraft_rt::watch::WatchReceiver;
 use openraft_rt::{AsyncRuntime, Instant as _, Select2};
 use tokio::sync::Notify;
 
-use super::duties::Duties;
+use super::duties::LeaderTasks;
 use crate::config::Timing;
 use crate::raft::NodeId;
 use crate::replica::Raft;
@@ -46,17 +46,17 @@ impl Pulse {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum RaftRole {
     Leads,
-    Follows,
+    FollowsLeader,
     /// No leader is known, or this node will elect itself on the next tick.
-    Searches,
+    SeekingLeader,
 }
 
 impl RaftRole {
     fn of(own: NodeId, state: ServerState, leader: Option<NodeId>, voters: &[NodeId]) -> Self {
         match leader {
             _ if state.is_leader() => Self::Leads,
-            Some(leader) if leader != own && voters != [own] => Self::Follows,
-            _ => Self::Searches,
+            Some(leader) if leader != own && voters != [own] => Self::FollowsLeader,
+            _ => Self::SeekingLeader,
         }
     }
 }
@@ -76,21 +76,21 @@ fn rest(timing: Timing, silent: Duration) -> Option<Duration> {
 }
 
 /// Returns this node's role, reading only metrics that change with it.
-fn standing<RT: AsyncRuntime>(raft: &Raft<RT>, own: NodeId) -> RaftRole {
+fn current_raft_role<RT: AsyncRuntime>(raft: &Raft<RT>, own: NodeId) -> RaftRole {
     let metrics = raft.server_metrics();
     let metrics = metrics.borrow_watched();
     let voters: Vec<_> = metrics.membership_config.membership().voter_ids().collect();
     RaftRole::of(own, metrics.state, metrics.current_leader, &voters)
 }
 
-impl<RT: AsyncRuntime> Duties<RT> {
+impl<RT: AsyncRuntime> LeaderTasks<RT> {
     /// Drives the pulse until Raft stops.
-    pub(super) async fn keep_time(self: Arc<Self>) {
+    pub(super) async fn drive_pulse(self: Arc<Self>) {
         let heartbeat = Duration::from_millis(self.timing.heartbeat_ms);
         let mut roles = self.raft.server_metrics();
         let ticks = |enabled| self.raft.runtime_config().tick(enabled);
         loop {
-            let pause = match standing(&self.raft, self.node) {
+            let pause = match current_raft_role(&self.raft, self.node) {
                 RaftRole::Leads => {
                     ticks(false);
                     if self.raft.trigger().heartbeat().await.is_err() {
@@ -98,7 +98,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
                     }
                     heartbeat
                 }
-                RaftRole::Follows => {
+                RaftRole::FollowsLeader => {
                     let heard = self.raft.with_raft_state(|state| state.vote_last_modified()).await;
                     let Ok(heard) = heard else { return };
                     let silent = heard.map(|at| RT::Instant::now().saturating_duration_since(at));
@@ -106,7 +106,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
                     ticks(rest.is_none());
                     rest.unwrap_or(heartbeat)
                 }
-                RaftRole::Searches => {
+                RaftRole::SeekingLeader => {
                     ticks(true);
                     heartbeat
                 }
@@ -146,12 +146,12 @@ mod tests {
         let of = |state, leader, voters: &[NodeId]| RaftRole::of(1, state, leader, voters);
         assert_eq!(of(ServerState::Leader, Some(1), &[1, 2, 3]), RaftRole::Leads);
         assert_eq!(of(ServerState::Leader, Some(1), &[1]), RaftRole::Leads);
-        assert_eq!(of(ServerState::Follower, Some(2), &[1, 2, 3]), RaftRole::Follows);
-        assert_eq!(of(ServerState::Learner, Some(2), &[2]), RaftRole::Follows);
-        assert_eq!(of(ServerState::Follower, None, &[1, 2, 3]), RaftRole::Searches);
-        assert_eq!(of(ServerState::Candidate, None, &[1, 2, 3]), RaftRole::Searches);
+        assert_eq!(of(ServerState::Follower, Some(2), &[1, 2, 3]), RaftRole::FollowsLeader);
+        assert_eq!(of(ServerState::Learner, Some(2), &[2]), RaftRole::FollowsLeader);
+        assert_eq!(of(ServerState::Follower, None, &[1, 2, 3]), RaftRole::SeekingLeader);
+        assert_eq!(of(ServerState::Candidate, None, &[1, 2, 3]), RaftRole::SeekingLeader);
         // The node led before a restart, or is now the only voter: the next tick elects it.
-        assert_eq!(of(ServerState::Follower, Some(1), &[1, 2, 3]), RaftRole::Searches);
-        assert_eq!(of(ServerState::Follower, Some(2), &[1]), RaftRole::Searches);
+        assert_eq!(of(ServerState::Follower, Some(1), &[1, 2, 3]), RaftRole::SeekingLeader);
+        assert_eq!(of(ServerState::Follower, Some(2), &[1]), RaftRole::SeekingLeader);
     }
 }

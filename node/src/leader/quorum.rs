@@ -25,7 +25,7 @@ pub fn last_answer<RT: AsyncRuntime>(raft: &Raft<RT>) -> Option<(LeaderId, RT::I
 }
 
 /// The latest responses to this leader.
-pub(super) struct LastAnswers<I> {
+pub(super) struct LastResponses<I> {
     /// This node's leader id.
     pub leader: LeaderId,
     /// When a quorum last responded.
@@ -35,7 +35,7 @@ pub(super) struct LastAnswers<I> {
     pub each: BTreeMap<NodeId, Option<I>>,
 }
 
-impl<I: Instant> LastAnswers<I> {
+impl<I: Instant> LastResponses<I> {
     /// Returns whether a node has responded within the given time.
     pub fn has_answered(&self, node: NodeId, within: Duration) -> bool {
         let last = self.each.get(&node).copied().flatten();
@@ -44,7 +44,7 @@ impl<I: Instant> LastAnswers<I> {
 }
 
 /// Returns the latest responses, or `None` if this node is not the leader or was only just elected.
-pub(super) fn answers<RT: AsyncRuntime>(raft: &Raft<RT>) -> Option<LastAnswers<RT::Instant>> {
+pub(super) fn answers<RT: AsyncRuntime>(raft: &Raft<RT>) -> Option<LastResponses<RT::Instant>> {
     let metrics = raft.metrics();
     let (of, each) = {
         let metrics = metrics.borrow_watched();
@@ -55,5 +55,5 @@ pub(super) fn answers<RT: AsyncRuntime>(raft: &Raft<RT>) -> Option<LastAnswers<R
     };
     let (leader, quorum) = last_answer(raft)?;
     // The term may have changed between the two reads.
-    (of == leader).then_some(LastAnswers { leader, quorum, each })
+    (of == leader).then_some(LastResponses { leader, quorum, each })
 }

@@ -7,7 +7,7 @@ use acd::Centre;
 use acd::ids::SiteId;
 use openraft_rt::{AsyncRuntime, Instant as _};
 
-use super::duties::Duties;
+use super::duties::LeaderTasks;
 use super::failure_detector::{self, Due, FailureDetector, Finding};
 use super::quorum::answers;
 use crate::raft::NodeId;
@@ -29,7 +29,7 @@ pub(super) fn unheard<RT: AsyncRuntime>(
     failure_detector::unheard(centre, own, &answered)
 }
 
-impl<RT: AsyncRuntime> Duties<RT> {
+impl<RT: AsyncRuntime> LeaderTasks<RT> {
     /// Records, one finding at a time, which sites and nodes stop or resume responding.
     pub(super) async fn watch_sites(self: Arc<Self>) {
         let started = RT::Instant::now();

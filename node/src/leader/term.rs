@@ -20,14 +20,14 @@ use openraft_rt::{AsyncRuntime, Instant as _, Select2};
 use super::quorum::last_answer;
 use super::sites::unheard;
 use crate::log_time::LogClock;
-use crate::peers::{Neighbours, Past};
+use crate::peers::{Past, PeerProbes};
 use crate::raft::{EntryBytes, LeaderId, NodeId};
 use crate::replica::{Raft, State};
 use crate::shutdown::Shutdown;
 use crate::submit::{BeginTerm, Term};
 
 /// Interval between attempts to start a term, and between checks for responses.
-const BEGIN_AGAIN_AFTER: Duration = Duration::from_millis(5);
+const BEGIN_RETRY_INTERVAL: Duration = Duration::from_millis(5);
 
 /// Starts this node's terms on behalf of the batcher.
 pub struct Terms<RT: AsyncRuntime> {
@@ -36,7 +36,7 @@ pub struct Terms<RT: AsyncRuntime> {
     pub principal: PrincipalId,
     pub state: State,
     pub clock: LogClock<RT>,
-    pub neighbours: Neighbours,
+    pub neighbours: PeerProbes,
     /// The node's disk rollback status.
     pub past: Past,
     /// The leader's lease. Any longer period without a quorum counts as a gap.
@@ -76,7 +76,7 @@ enum Written {
 impl<RT: AsyncRuntime> BeginTerm for Terms<RT> {
     async fn begin(&mut self, leader: LeaderId) -> Term {
         if let Some((leader, answered)) = last_answer(&self.raft) {
-            self.clock.answered_by_quorum(leader, answered, self.silence);
+            self.clock.on_quorum_response(leader, answered, self.silence);
         }
         let since = match self.progress.elected {
             Some((of, since)) if of == leader => since,
@@ -86,11 +86,11 @@ impl<RT: AsyncRuntime> BeginTerm for Terms<RT> {
             return Term::Begun;
         }
         self.progress.begun = None;
-        match self.write_first(leader).await {
+        match self.write_term_started(leader).await {
             Written::Yes(stamp) => {
                 self.progress.begun = Some(leader);
                 self.progress.refused = None;
-                Term::Begins { stamp, first: self.suspect_unheard(since).await }
+                Term::Starting { stamp, first: self.suspect_unresponsive_sites(since).await }
             }
             Written::NotNow => {
                 let now = RT::Instant::now();
@@ -105,7 +105,7 @@ impl<RT: AsyncRuntime> BeginTerm for Terms<RT> {
                         return Term::Stopped;
                     }
                 }
-                RT::sleep(BEGIN_AGAIN_AFTER).await;
+                RT::sleep(BEGIN_RETRY_INTERVAL).await;
                 Term::NotNow
             }
             Written::Stopped => Term::Stopped,
@@ -121,10 +121,10 @@ impl<RT: AsyncRuntime> BeginTerm for Terms<RT> {
 impl<RT: AsyncRuntime> Terms<RT> {
     /// Writes `TermStarted` with the length of the gap, at the start of a term or after a quorum
     /// outage. No other entry is written until it commits.
-    async fn write_first(&self, leader: LeaderId) -> Written {
+    async fn write_term_started(&self, leader: LeaderId) -> Written {
         let agrees = || {
             let voters: Vec<_> = self.raft.voter_ids().collect();
-            self.neighbours.majority_agrees(self.node, &voters)
+            self.neighbours.has_clock_quorum(self.node, &voters)
         };
         if self.clock.is_new() && !agrees() {
             // The cluster's first timestamp comes from the wall clock and can never be corrected.
@@ -149,7 +149,7 @@ impl<RT: AsyncRuntime> Terms<RT> {
         match outcome {
             Select2::Second(Ok(Ok(_))) => {
                 tracing::info!(term = leader.term, gap_ms = gap.0, "people are heard again");
-                self.clock.term_begun(leader);
+                self.clock.on_term_begun(leader);
                 Written::Yes(stamp)
             }
             // A new leader cannot write until a quorum has responded.
@@ -163,14 +163,14 @@ impl<RT: AsyncRuntime> Terms<RT> {
     ///
     /// This runs before commands are accepted, so that agents at those sites get no offers that
     /// they cannot receive.
-    async fn suspect_unheard(&self, elected: RT::Instant) -> Vec<Bytes> {
+    async fn suspect_unresponsive_sites(&self, elected: RT::Instant) -> Vec<Bytes> {
         let unheard = loop {
             let unheard = unheard(&self.raft, self.node, self.state.view().centre());
             let waited = RT::Instant::now().saturating_duration_since(elected);
             if unheard.is_empty() || waited >= self.heartbeat {
                 break unheard;
             }
-            RT::sleep(BEGIN_AGAIN_AFTER).await;
+            RT::sleep(BEGIN_RETRY_INTERVAL).await;
         };
         let suspect = |site| {
             tracing::warn!(

@@ -32,19 +32,19 @@ use crate::submit::{Answer, COMMAND_DEADLINE, answer_from_wire};
 
 /// Maximum age of a member's report. After three missed polls, the member could be running any
 /// release.
-const HEARD_WITHIN: Duration = Duration::from_secs(3);
+const REPORT_AGE_MAX: Duration = Duration::from_secs(3);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct MemberProgram {
+pub struct MemberRelease {
     pub site: String,
     /// The member's last report and its age, or `None` if it has never responded.
     pub said: Option<(Program, Duration)>,
 }
 
-impl MemberProgram {
+impl MemberRelease {
     fn knows(&self) -> Option<u32> {
         let (program, age) = self.said.as_ref()?;
-        (*age <= HEARD_WITHIN).then_some(program.rules)
+        (*age <= REPORT_AGE_MAX).then_some(program.rules)
     }
 
     fn words(&self, node: NodeId) -> String {
@@ -52,7 +52,7 @@ impl MemberProgram {
         // Writing to a string cannot fail.
         let _ = match &self.said {
             None => write!(words, " was not heard of yet"),
-            Some((_, age)) if *age > HEARD_WITHIN => {
+            Some((_, age)) if *age > REPORT_AGE_MAX => {
                 write!(words, " was not heard of for {} s", age.as_secs())
             }
             Some((Program { rules, version }, _)) if version.is_empty() => {
@@ -68,7 +68,11 @@ impl MemberProgram {
 
 /// Returns why the feature level cannot be raised from `now` to `to`, or `None` if it can or the
 /// state machine will reject the command itself.
-fn obstacle(now: u32, to: u32, members: &BTreeMap<NodeId, MemberProgram>) -> Option<Rejection> {
+fn upgrade_obstacle(
+    now: u32,
+    to: u32,
+    members: &BTreeMap<NodeId, MemberRelease>,
+) -> Option<Rejection> {
     let known: Vec<_> = members
         .iter()
         .map(|(node, member)| Knows { node: acd::ids::NodeId(*node), rules: member.knows() })
@@ -100,7 +104,7 @@ fn obstacle(now: u32, to: u32, members: &BTreeMap<NodeId, MemberProgram>) -> Opt
 
 impl<RT: AsyncRuntime> Leadership<RT> {
     /// Returns the software version of every member known to Raft or the state.
-    pub fn programs(&self) -> BTreeMap<NodeId, MemberProgram> {
+    pub fn programs(&self) -> BTreeMap<NodeId, MemberRelease> {
         let mut members: BTreeMap<NodeId, String> = {
             let view = self.state.view();
             let known = view.centre().members();
@@ -109,7 +113,7 @@ impl<RT: AsyncRuntime> Leadership<RT> {
         members.extend(self.directory.all().into_iter().map(|(node, member)| (node, member.site)));
         let mut said = self.neighbours.programs();
         said.insert(self.node, (Program::own(self.rules), Duration::ZERO));
-        let program = |(node, site)| (node, MemberProgram { site, said: said.remove(&node) });
+        let program = |(node, site)| (node, MemberRelease { site, said: said.remove(&node) });
         members.into_iter().map(program).collect()
     }
 
@@ -120,14 +124,14 @@ impl<RT: AsyncRuntime> Leadership<RT> {
     pub async fn raise_version(&self, wish: Submission) -> Answer {
         let raised = RT::timeout(COMMAND_DEADLINE, async {
             match self.raft.as_leader() {
-                Ok(_) => self.raise_version_here(wish).await,
-                Err(elsewhere) => self.ask_leader_to_raise(elsewhere.leader_id, &wish).await,
+                Ok(_) => self.raise_level_as_leader(wish).await,
+                Err(elsewhere) => self.forward_level_raise(elsewhere.leader_id, &wish).await,
             }
         });
         raised.await.unwrap_or_else(|_| Answer::unknown("no answer in time"))
     }
 
-    async fn ask_leader_to_raise(&self, leader: Option<NodeId>, wish: &Submission) -> Answer {
+    async fn forward_level_raise(&self, leader: Option<NodeId>, wish: &Submission) -> Answer {
         let member = leader.and_then(|leader| Some((leader, self.directory.get(leader)?)));
         let Some((leader, member)) = member else {
             return Answer::unavailable("no leader is known just now", leader);
@@ -147,9 +151,9 @@ impl<RT: AsyncRuntime> Leadership<RT> {
         }
     }
 
-    pub async fn raise_version_here(&self, wish: Submission) -> Answer {
+    pub async fn raise_level_as_leader(&self, wish: Submission) -> Answer {
         let Command::Cluster(ClusterCommand::RaiseVersion { to }) = wish.command else {
-            return Answer::refused_here("malformed", "this raises no version");
+            return Answer::rejected_locally("malformed", "this raises no version");
         };
         // Entries of earlier terms are known to be applied once an entry of this term is.
         let Some(now) = self.look(|sight| sight.centre.version()) else {
@@ -157,11 +161,11 @@ impl<RT: AsyncRuntime> Leadership<RT> {
             let words = "this node does not lead, or has just begun to; try again in a moment";
             return Answer::unavailable(words, leader);
         };
-        if let Some(why) = obstacle(now, to, &self.programs()) {
+        if let Some(why) = upgrade_obstacle(now, to, &self.programs()) {
             tracing::warn!(now, to, ?why, by = %wish.principal, "the upgrade is not finished");
             return Answer::refused(0, &why);
         }
-        let answer = self.router.call_here(&wish).await;
+        let answer = self.router.call_local(&wish).await;
         if let Answer::Committed { index, .. } = &answer {
             tracing::info!(index, to, by = %wish.principal, "the cluster goes by newer rules");
         }
@@ -173,9 +177,9 @@ impl<RT: AsyncRuntime> Leadership<RT> {
 mod tests {
     use super::*;
 
-    fn member(site: &str, rules: u32, version: &str, age: u64) -> MemberProgram {
+    fn member(site: &str, rules: u32, version: &str, age: u64) -> MemberRelease {
         let program = Program { rules, version: version.into() };
-        MemberProgram { site: site.into(), said: Some((program, Duration::from_secs(age))) }
+        MemberRelease { site: site.into(), said: Some((program, Duration::from_secs(age))) }
     }
 
     #[test]
@@ -184,20 +188,20 @@ mod tests {
             (1, member("kyiv", 2, "0.2.0", 0)),
             (2, member("lviv", 1, "", 1)),
             (3, member("dnipro", 2, "0.2.0", 12)),
-            (4, MemberProgram { site: "odesa".into(), said: None }),
+            (4, MemberRelease { site: "odesa".into(), said: None }),
             (5, member("lviv", 1, "0.1.9", 1)),
         ]);
         let expected = "version 2 of the rules waits for: node 2 (lviv) knows version 1; node 3 \
                         (dnipro) was not heard of for 12 s; node 4 (odesa) was not heard of yet; \
                         node 5 (lviv) runs 0.1.9, which knows version 1";
         let waits = |why: &str| Some(Rejection::UpgradeWaits { why: why.into() });
-        assert_eq!(obstacle(1, 2, &members), waits(expected));
+        assert_eq!(upgrade_obstacle(1, 2, &members), waits(expected));
         members.retain(|node, _| *node == 1);
-        assert_eq!(obstacle(1, 2, &members), None);
+        assert_eq!(upgrade_obstacle(1, 2, &members), None);
         let none = "no program here knows version 3 of the rules";
-        assert_eq!(obstacle(2, 3, &members), waits(none));
-        assert_eq!(obstacle(2, 2, &members), None, "the state says that it is done");
+        assert_eq!(upgrade_obstacle(2, 3, &members), waits(none));
+        assert_eq!(upgrade_obstacle(2, 2, &members), None, "the state says that it is done");
         let far = Rejection::WrongVersion { now: 1, next: 2, to: 9 };
-        assert_eq!(obstacle(1, 9, &members), Some(far), "it never comes into the log");
+        assert_eq!(upgrade_obstacle(1, 9, &members), Some(far), "it never comes into the log");
     }
 }

@@ -24,7 +24,7 @@ use crate::seams::WallClock;
 const SLEW_DIVISOR: i128 = 100;
 /// If the wall clock is further ahead than this, log time is stepped with an audited entry rather
 /// than slewed.
-const SET_BEYOND: Duration = Duration::from_secs(2);
+const STEP_THRESHOLD: Duration = Duration::from_secs(2);
 const NANOS_PER_MS: i128 = 1_000_000;
 
 /// Converts this node's monotonic time to log time. Shared between clones.
@@ -155,7 +155,7 @@ impl<RT: AsyncRuntime> LogClock<RT> {
     ///
     /// An interval longer than `silence` counts as a gap: the leader kept its term but could not
     /// serve writes.
-    pub fn answered_by_quorum(&self, leader: LeaderId, at: RT::Instant, silence: Duration) {
+    pub fn on_quorum_response(&self, leader: LeaderId, at: RT::Instant, silence: Duration) {
         let mut base = self.base();
         base.confirmed = base.confirmed.max(Some(at));
         let (attended, gap) = match &mut *base {
@@ -278,7 +278,7 @@ impl<RT: AsyncRuntime> LogClock<RT> {
     ///
     /// The write itself is not a gap, since the leader remains available even with a slow disk.
     /// Quorum outages during the write are counted separately.
-    pub fn term_begun(&self, leader: LeaderId) {
+    pub fn on_term_begun(&self, leader: LeaderId) {
         let mut base = self.base();
         let Some(begun) = base.beginning.take_if(|beginning| beginning.leader == leader) else {
             return;
@@ -293,7 +293,7 @@ impl<RT: AsyncRuntime> LogClock<RT> {
 
     /// Records that the log has an entry from `leader`. From then on, that leader counts as present
     /// whenever this node receives messages from it.
-    pub fn term_known(&self, leader: LeaderId) {
+    pub fn on_leader_entry(&self, leader: LeaderId) {
         let mut base = self.base();
         if base.begun.is_none_or(|known| known < leader) {
             base.begun = Some(leader);
@@ -307,7 +307,7 @@ impl<RT: AsyncRuntime> LogClock<RT> {
         let passed = base.at.map(|at| RT::Instant::now().saturating_duration_since(at));
         let even = base.stamp + passed.map_or(0, nanos);
         let wall = i128::from(wall_ms) * NANOS_PER_MS;
-        (wall - even > nanos(SET_BEYOND)).then(|| millis(wall))
+        (wall - even > nanos(STEP_THRESHOLD)).then(|| millis(wall))
     }
 }
 

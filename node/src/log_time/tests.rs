@@ -26,7 +26,7 @@ fn leader(term: u64) -> LeaderId {
 
 fn begin(clock: &LogClock<TokioRuntime>, term: u64) {
     clock.begin_term(leader(term));
-    clock.term_begun(leader(term));
+    clock.on_term_begun(leader(term));
 }
 
 fn now() -> <TokioRuntime as AsyncRuntime>::Instant {
@@ -79,7 +79,7 @@ async fn gap_starts_at_last_contact_with_leader() {
     let (_, clock) = clock(0, 0);
     clock.observe(LogTime(50_000), now());
     pass(5_000).await;
-    clock.term_known(leader(3));
+    clock.on_leader_entry(leader(3));
     pass(300).await;
     clock.followed(leader(3), now());
     pass(300).await;
@@ -108,17 +108,17 @@ async fn quorum_outage_within_term_is_a_gap() {
     begin(&clock, 7);
     for _ in 0..10 {
         pass(100).await;
-        clock.answered_by_quorum(leader(7), now(), SILENCE);
+        clock.on_quorum_response(leader(7), now(), SILENCE);
     }
     assert!(!clock.has_gap(SILENCE), "an idle leader is heard by its heartbeats");
     pass(30_000).await;
     assert!(clock.has_gap(SILENCE));
-    clock.answered_by_quorum(leader(7), now(), SILENCE);
+    clock.on_quorum_response(leader(7), now(), SILENCE);
     pass(100).await;
-    clock.answered_by_quorum(leader(7), now(), SILENCE);
+    clock.on_quorum_response(leader(7), now(), SILENCE);
     assert!(clock.has_gap(SILENCE), "until it is written down");
     assert_eq!(clock.begin_term(leader(7)).1, Millis(30_000));
-    clock.term_begun(leader(7));
+    clock.on_term_begun(leader(7));
     assert!(!clock.has_gap(SILENCE));
 }
 
@@ -131,10 +131,10 @@ async fn quorum_outage_during_first_commit_is_a_gap() {
         clock.begin_term(leader(7));
         pass(4_000).await;
         if answer_comes_first {
-            clock.answered_by_quorum(leader(7), now(), SILENCE);
+            clock.on_quorum_response(leader(7), now(), SILENCE);
         }
-        clock.term_begun(leader(7));
-        clock.answered_by_quorum(leader(7), now(), SILENCE);
+        clock.on_term_begun(leader(7));
+        clock.on_quorum_response(leader(7), now(), SILENCE);
         assert!(clock.has_gap(SILENCE));
         assert_eq!(clock.begin_term(leader(7)).1, Millis(4_000));
     }
@@ -148,9 +148,9 @@ async fn slow_disk_is_not_a_gap() {
     clock.begin_term(leader(7));
     for _ in 0..40 {
         pass(100).await;
-        clock.answered_by_quorum(leader(7), now(), SILENCE);
+        clock.on_quorum_response(leader(7), now(), SILENCE);
     }
-    clock.term_begun(leader(7));
+    clock.on_term_begun(leader(7));
     assert!(!clock.has_gap(SILENCE), "or the leader would write down gaps, and nothing else");
 }
 
@@ -159,11 +159,11 @@ async fn older_term_does_not_override_newer_one() {
     let (_, clock) = clock(0, 0);
     clock.observe(LogTime(50_000), now());
     clock.begin_term(leader(7));
-    clock.term_known(leader(8));
+    clock.on_leader_entry(leader(8));
     clock.followed(leader(8), now());
     pass(300).await;
-    clock.term_begun(leader(7));
-    clock.term_known(leader(7));
+    clock.on_term_begun(leader(7));
+    clock.on_leader_entry(leader(7));
     assert_eq!(clock.since_attended(), Some(Duration::from_millis(300)));
     clock.followed(leader(8), now());
     assert_eq!(clock.since_attended(), Some(Duration::ZERO));

@@ -15,11 +15,11 @@ use crate::{Node, TokioRuntime};
 const SITE_STATES: [&str; 6] = ["active", "suspect", "lost", "returning", "draining", "drained"];
 
 /// A daily counter: name, help text and accessor.
-type OfToday = (&'static str, &'static str, fn(&QueueCounters) -> u32);
+type DailyCounter = (&'static str, &'static str, fn(&QueueCounters) -> u32);
 /// A daily duration: name, help text and accessor for the value in milliseconds.
-type TimeOfToday = (&'static str, &'static str, fn(&QueueCounters) -> u64);
+type DailyDuration = (&'static str, &'static str, fn(&QueueCounters) -> u64);
 
-const TODAY: [OfToday; 14] = [
+const DAILY_COUNTERS: [DailyCounter; 14] = [
     (
         "quorumcall_queue_offered_today",
         "Contacts whose waiting ended today, in any way. `quorumcall_queue_offered` has \
@@ -70,7 +70,7 @@ const TODAY: [OfToday; 14] = [
     ("quorumcall_queue_handled_today", "Contacts whose handling ended today.", |c| c.handled),
 ];
 
-const TIMES_TODAY: [TimeOfToday; 5] = [
+const DAILY_DURATIONS: [DailyDuration; 5] = [
     (
         "quorumcall_queue_wait_today_seconds",
         "Total wait of the contacts answered today; divided by \
@@ -98,7 +98,7 @@ pub(super) fn write(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Resu
     let (roll, board, now) = {
         let view = node.state().view();
         let centre = view.centre();
-        (centre.roll(), centre.board(), node.holds_until(known, centre))
+        (centre.roll(), centre.board(), node.current_as_of(known, centre))
     };
     let census = roll.count(now);
     drop(roll);
@@ -176,7 +176,7 @@ fn queues(page: &mut Page<'_>, queues: &[QueueCensus], now: LogTime) -> fmt::Res
             Ok(())
         },
     )?;
-    for (name, help, count) in TODAY {
+    for (name, help, count) in DAILY_COUNTERS {
         page.gauges(name, help, |out| {
             for queue in queues {
                 out.put([("queue", queue.id.as_str())], count(&queue.today))?;
@@ -184,7 +184,7 @@ fn queues(page: &mut Page<'_>, queues: &[QueueCensus], now: LogTime) -> fmt::Res
             Ok(())
         })?;
     }
-    for (name, help, time) in TIMES_TODAY {
+    for (name, help, time) in DAILY_DURATIONS {
         page.gauges(name, help, |out| {
             for queue in queues {
                 out.put([("queue", queue.id.as_str())], seconds(time(&queue.today)))?;

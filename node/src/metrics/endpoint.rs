@@ -19,7 +19,7 @@ use tokio::sync::Mutex;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
-use super::sources::Sources;
+use super::sources::MetricSources;
 use crate::TokioRuntime;
 use crate::rpc::Timer;
 
@@ -38,20 +38,20 @@ const HEAD_TIMEOUT: Duration = Duration::from_secs(5);
 const CONNECTION_TIMEOUT: Duration = Duration::from_secs(20);
 /// Minimum interval between scrapes, which limits a busy-looping client to a tenth of a core with
 /// 100,000 contacts.
-const SCRAPE_EVERY: Duration = Duration::from_millis(100);
+const SCRAPE_INTERVAL_MIN: Duration = Duration::from_millis(100);
 /// Delay after a failed `accept`, for example when file descriptors are exhausted.
 const ACCEPT_BACK_OFF: Duration = Duration::from_millis(100);
 
 /// The exposition format of a response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Format {
+enum ExpositionFormat {
     /// OpenMetrics 1.0, for clients that request it.
     OpenMetrics,
     /// The Prometheus text format, used by default.
     Prometheus,
 }
 
-impl Format {
+impl ExpositionFormat {
     fn of(headers: &HeaderMap) -> Self {
         let accepts = headers.get_all(ACCEPT).iter().filter_map(|accept| accept.to_str().ok());
         match accepts.into_iter().any(|accept| accept.contains("application/openmetrics-text")) {
@@ -92,7 +92,7 @@ impl Endpoint {
     }
 
     /// Serves scrapes until the future is dropped.
-    pub async fn serve(self, sources: Sources) {
+    pub async fn serve(self, sources: MetricSources) {
         let mut registry = Registry::default();
         registry.register_collector(Box::new(sources));
         let scraper = Scraper { registry: Arc::new(registry), last: Arc::default() };
@@ -116,7 +116,7 @@ impl Endpoint {
             }
             let (scraper, timer) = (scraper.clone(), timer.clone());
             connections.spawn(async move {
-                let answer = scraper.answer_one(stream, timer);
+                let answer = scraper.serve_one_request(stream, timer);
                 if tokio::time::timeout(CONNECTION_TIMEOUT, answer).await.is_err() {
                     tracing::debug!("connection for metrics ended: it took too long");
                 }
@@ -135,7 +135,7 @@ struct Scraper {
 
 impl Scraper {
     /// Serves a single request on a connection.
-    async fn answer_one(self, stream: TcpStream, timer: Timer<TokioRuntime>) {
+    async fn serve_one_request(self, stream: TcpStream, timer: Timer<TokioRuntime>) {
         let service = service_fn(|request: Request<Incoming>| async {
             Ok::<_, Infallible>(self.answer(request).await)
         });
@@ -160,7 +160,7 @@ impl Scraper {
             refused.headers_mut().insert(ALLOW, HeaderValue::from_static("GET"));
             return refused;
         }
-        let format = Format::of(request.headers());
+        let format = ExpositionFormat::of(request.headers());
         let Some(text) = self.scrape(format).await else {
             let words = "the metrics could not be written\n";
             return refusal(StatusCode::INTERNAL_SERVER_ERROR, words);
@@ -172,18 +172,18 @@ impl Scraper {
     }
 
     /// Renders the metrics. Returns `None` if the daemon is shutting down.
-    async fn scrape(&self, format: Format) -> Option<String> {
+    async fn scrape(&self, format: ExpositionFormat) -> Option<String> {
         let mut last = self.last.clone().lock_owned().await;
         if let Some(last) = *last {
-            tokio::time::sleep_until(last + SCRAPE_EVERY).await;
+            tokio::time::sleep_until(last + SCRAPE_INTERVAL_MIN).await;
         }
         *last = Some(Instant::now());
         let registry = self.registry.clone();
         let written = tokio::task::spawn_blocking(move || {
             let mut text = String::new();
             let written = match format {
-                Format::OpenMetrics => text::encode(&mut text, &registry),
-                Format::Prometheus => prometheus_text::encode(&mut text, &registry),
+                ExpositionFormat::OpenMetrics => text::encode(&mut text, &registry),
+                ExpositionFormat::Prometheus => prometheus_text::encode(&mut text, &registry),
             };
             // Hold the lock until rendering finishes, even if the client has disconnected.
             drop(last);
@@ -209,11 +209,14 @@ mod tests {
     #[test]
     fn format_follows_accept_header() {
         let format = |accept: &'static str| {
-            Format::of(&HeaderMap::from_iter([(ACCEPT, HeaderValue::from_static(accept))]))
+            ExpositionFormat::of(&HeaderMap::from_iter([(
+                ACCEPT,
+                HeaderValue::from_static(accept),
+            )]))
         };
         let prometheus = "application/openmetrics-text;version=1.0.0;q=0.6,text/plain;q=0.3";
-        assert_eq!(format(prometheus), Format::OpenMetrics);
-        assert_eq!(format("text/html, */*"), Format::Prometheus);
-        assert_eq!(Format::of(&HeaderMap::new()), Format::Prometheus);
+        assert_eq!(format(prometheus), ExpositionFormat::OpenMetrics);
+        assert_eq!(format("text/html, */*"), ExpositionFormat::Prometheus);
+        assert_eq!(ExpositionFormat::of(&HeaderMap::new()), ExpositionFormat::Prometheus);
     }
 }

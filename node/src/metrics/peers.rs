@@ -7,7 +7,7 @@ use acd::site::Site;
 use openraft_rt::watch::WatchReceiver;
 
 use super::page::Page;
-use crate::peers::{Reading, WentBack};
+use crate::peers::{Reading, RollbackState};
 use crate::raft::NodeId;
 use crate::{Node, TokioRuntime};
 
@@ -30,7 +30,7 @@ pub(super) fn write(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Resu
             Ok(())
         },
     )?;
-    let off = off_as_planned(node);
+    let off = drained_offline_members(node);
     page.gauges(
         "quorumcall_peer_off_as_planned",
         "1 if the member is at a site that was drained and then switched off.",
@@ -62,7 +62,9 @@ pub(super) fn write(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Resu
         "quorumcall_peer_lacks_log",
         "1 if the disk of the peer went back, and the peer has not caught up yet with what it had \
          acknowledged. It counts as lost until then.",
-        |reading| f64::from(u8::from(reading.vitals.went_back == Some(WentBack::Lacks))),
+        |reading| {
+            f64::from(u8::from(reading.vitals.went_back == Some(RollbackState::MissingEntries)))
+        },
     )?;
     page.gauges("quorumcall_peer_applied_index", "Last entry that the peer has applied.", |out| {
         for (peer, reading) in &readings {
@@ -86,7 +88,7 @@ pub(super) fn write(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Resu
 }
 
 /// Returns the members at sites that were drained and then shut down.
-fn off_as_planned(node: &Node<TokioRuntime>) -> BTreeSet<NodeId> {
+fn drained_offline_members(node: &Node<TokioRuntime>) -> BTreeSet<NodeId> {
     let view = node.state().view();
     let centre = view.centre();
     let off =

@@ -28,7 +28,7 @@ pub struct About {
 }
 
 /// The daemon components from which metrics are read. Reading blocks for a few milliseconds.
-pub struct Sources {
+pub struct MetricSources {
     pub node: Node<TokioRuntime>,
     pub log: FileLog<TokioRuntime>,
     /// Counts leader changes.
@@ -36,13 +36,13 @@ pub struct Sources {
     pub about: About,
 }
 
-impl fmt::Debug for Sources {
+impl fmt::Debug for MetricSources {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Sources").field("about", &self.about).finish_non_exhaustive()
     }
 }
 
-impl Collector for Sources {
+impl Collector for MetricSources {
     fn encode(&self, encoder: DescriptorEncoder<'_>) -> fmt::Result {
         let Self { node, log, leaders, about } = self;
         let mut page = Page(encoder);

@@ -57,7 +57,7 @@ pub(super) fn write(
         "Entries of the log in these ranges.",
         Some(entries.sum::<u64>()),
     )?;
-    let time = node.records().missing_time();
+    let time = node.records().missing_period();
     let seconds = |at: LogTime| at.min(node.now()).0 / 1_000;
     page.gauge(
         "quorumcall_records_missing_start_timestamp_seconds",

@@ -20,15 +20,15 @@ use tonic::{Code, Status};
 use super::{PeerService, failed, refused};
 use crate::peers::Pace;
 use crate::rpc::Channel;
-use crate::storage::events::{Block, BlockHead, Gap};
+use crate::storage::events::{Block, BlockHeader, Gap};
 
 /// Interval between scans for gaps that a peer may be able to fill.
-const FILL_EVERY: Duration = Duration::from_secs(60);
+const BACKFILL_INTERVAL: Duration = Duration::from_secs(60);
 /// Maximum number of times the screen backfill interval doubles while a peer is unreachable (about
 /// an hour). Backoff matters because the reachable peers resend whole hours on every attempt.
-const DOUBLED_MAX: u32 = 6;
+const BACKOFF_DOUBLINGS_MAX: u32 = 6;
 /// Size of a write batch, in bytes.
-const FILL_BYTES: usize = 8 << 20;
+const BACKFILL_BATCH_BYTES: usize = 8 << 20;
 /// Maximum block size in bytes. A single log entry can produce 100,000 events.
 const BLOCK_BYTES_MAX: usize = 256 << 20;
 /// Maximum number of hours of screens per request.
@@ -38,7 +38,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
     // -- Serving peers ----------------------------------------------------------------------------
 
     /// Streams the events of a log range block by block, newest first.
-    pub(super) fn events_back(
+    pub(super) fn stream_events_backwards(
         &self,
         request: v1::FetchEventsRequest,
         pace: Pace<RT>,
@@ -59,11 +59,11 @@ impl<RT: AsyncRuntime> PeerService<RT> {
                 Some((block, next))
             }
         });
-        let chunks = blocks.flat_map(move |block| pieces(block, pace.clone()).map(Ok));
+        let chunks = blocks.flat_map(move |block| split_block(block, pace.clone()).map(Ok));
         Box::pin(chunks)
     }
 
-    pub(super) fn screens_of(
+    pub(super) fn stream_screens(
         &self,
         request: v1::FetchScreensRequest,
         pace: Pace<RT>,
@@ -74,7 +74,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         // Filter first: a new node requests a whole month, of which perhaps one hour exists, and
         // each blocking call occupies a thread.
         let kept = async move {
-            RT::spawn_blocking(move || there.kept_of(asked)).await.unwrap_or_default()
+            RT::spawn_blocking(move || there.filter_stored_hours(asked)).await.unwrap_or_default()
         };
         let hours = stream::once(kept).flat_map(stream::iter);
         let minutes =
@@ -97,7 +97,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
     // -- Backfilling this node --------------------------------------------------------------------
 
     /// Backfills missing events. Never returns.
-    pub async fn fill_events(&self) {
+    pub async fn backfill_events(&self) {
         // Set once all peers have responded without the oldest events, meaning no node has them.
         let mut begins_at = None;
         loop {
@@ -107,7 +107,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
             let gaps = gaps.filter(|gap| !gap.is_oldest || begins_at != Some(*gap.range.end()));
             let mut has_come = false;
             for gap in gaps.collect::<Vec<_>>() {
-                let (come, are_all_asked) = self.fill_gap(&gap, self.events.since(now)).await;
+                let (come, are_all_asked) = self.backfill_gap(&gap, self.events.since(now)).await;
                 has_come |= come;
                 if gap.is_oldest && !come && are_all_asked {
                     begins_at = Some(*gap.range.end());
@@ -116,14 +116,14 @@ impl<RT: AsyncRuntime> PeerService<RT> {
             // After progress, retry immediately: another node may be able to fill the remaining
             // gap.
             if !has_come {
-                drop(RT::timeout(FILL_EVERY, pin!(self.events.torn())).await);
+                drop(RT::timeout(BACKFILL_INTERVAL, pin!(self.events.torn())).await);
             }
         }
     }
 
     /// Tries each peer in turn to fill an event gap. Returns whether any events arrived, and
     /// whether all queried peers responded.
-    async fn fill_gap(&self, gap: &Gap, since: LogTime) -> (bool, bool) {
+    async fn backfill_gap(&self, gap: &Gap, since: LogTime) -> (bool, bool) {
         let (mut has_come, mut have_answered) = (false, true);
         for (node, member) in self.directory.others() {
             let peer = self.peers.bulk(node, &member);
@@ -170,11 +170,11 @@ impl<RT: AsyncRuntime> PeerService<RT> {
             }
             data.extend_from_slice(&chunk.data);
             let Some(head) = chunk.head else { continue };
-            let block = Block::checked(BlockHead::of_stored(&head), data.split().freeze());
+            let block = Block::checked(BlockHeader::decode_stored(&head), data.split().freeze());
             let Some(block) = block else { break Err(refused("events came damaged")) };
             bytes += block.bytes().len();
             blocks.push(block);
-            if bytes >= FILL_BYTES {
+            if bytes >= BACKFILL_BATCH_BYTES {
                 filled += self.write_events(std::mem::take(&mut blocks)).await?;
                 bytes = 0;
                 if !self.has_room().await || gap.is_oldest && !self.events.has_room() {
@@ -200,44 +200,44 @@ impl<RT: AsyncRuntime> PeerService<RT> {
     }
 
     /// Backfills missing screens. Never returns.
-    pub async fn fill_screens(&self) {
+    pub async fn backfill_screens(&self) {
         // Per hour, the minutes held after all peers were queried. No peer has more.
         let mut asked: BTreeMap<u64, u32> = BTreeMap::new();
         let mut backoff = Backoff::default();
         loop {
             let replaced = pin!(self.state.replaced());
             let now = self.state.view().centre().now();
-            let mut lacking = self.lacking_screens(now).await;
+            let mut lacking = self.missing_screen_hours(now).await;
             lacking.retain(|(hour, minutes)| asked.get(hour) != Some(minutes));
             let hours: Vec<_> = lacking.iter().map(|(hour, _)| *hour).collect();
             // There is no log time until the first entry is applied.
             let may_ask = now.0 > 0 && !hours.is_empty() && self.has_room().await;
             if may_ask && backoff.is_over(&hours) {
-                let have_answered = self.fill_hours(&hours).await;
+                let have_answered = self.backfill_hours(&hours).await;
                 backoff.note(&hours, have_answered);
                 if have_answered {
                     asked.retain(|hour, _| hours.last().is_some_and(|oldest| hour >= oldest));
-                    let left = self.lacking_screens(now).await.into_iter();
+                    let left = self.missing_screen_hours(now).await.into_iter();
                     asked.extend(left.filter(|(hour, _)| hours.contains(hour)));
                 }
             }
             // After a restart the log provides the time almost immediately. A node that fell behind
             // gets it from a snapshot.
-            let pause = if now.0 > 0 { FILL_EVERY } else { FILL_EVERY / 60 };
+            let pause = if now.0 > 0 { BACKFILL_INTERVAL } else { BACKFILL_INTERVAL / 60 };
             RT::select2(replaced, RT::sleep(pause)).await;
         }
     }
 
     /// Returns the hours with missing minutes. Runs on a blocking thread because the store stays
     /// locked while writing a file.
-    async fn lacking_screens(&self, now: LogTime) -> Vec<(u64, u32)> {
+    async fn missing_screen_hours(&self, now: LogTime) -> Vec<(u64, u32)> {
         let screens = self.screens.clone();
         // An error means the node is shutting down.
         RT::spawn_blocking(move || screens.lacking(now)).await.unwrap_or_default()
     }
 
     /// Fetches the screens of `hours` from every peer. Returns `true` if all peers responded.
-    async fn fill_hours(&self, hours: &[u64]) -> bool {
+    async fn backfill_hours(&self, hours: &[u64]) -> bool {
         let mut have_answered = true;
         for (node, member) in self.directory.others() {
             let peer = self.peers.bulk(node, &member);
@@ -266,7 +266,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         while let Some(chunk) = chunks.message().await? {
             bytes += chunk.minutes.iter().map(|minute| minute.screens.len()).sum::<usize>();
             minutes.extend(chunk.minutes);
-            if bytes >= FILL_BYTES {
+            if bytes >= BACKFILL_BATCH_BYTES {
                 filled += self.write_screens(std::mem::take(&mut minutes)).await?;
                 bytes = 0;
             }
@@ -297,7 +297,7 @@ impl Backoff {
     /// last attempt bypass the backoff, since the reachable peers may have them.
     fn is_over(&mut self, hours: &[u64]) -> bool {
         self.pauses += 1;
-        let doubled = self.in_vain.saturating_sub(1).min(DOUBLED_MAX);
+        let doubled = self.in_vain.saturating_sub(1).min(BACKOFF_DOUBLINGS_MAX);
         self.pauses >= 2_u32.pow(doubled) || hours.iter().any(|hour| !self.hours.contains(hour))
     }
 
@@ -308,7 +308,7 @@ impl Backoff {
 }
 
 /// Splits a block into messages sized for the link's current throughput.
-fn pieces<RT: AsyncRuntime>(
+fn split_block<RT: AsyncRuntime>(
     block: Block,
     pace: Pace<RT>,
 ) -> impl Stream<Item = v1::EventsChunk> + Send + 'static {

@@ -26,13 +26,13 @@ use tokio::sync::mpsc;
 use tonic::{Request, Response, Status, Streaming};
 
 use crate::drill::{Fence, island_service};
-use crate::identity::{Keeper, KeyKept, SigningRequest};
+use crate::identity::{CaKeyPresence, SecretStore, SigningRequest};
 use crate::island::Islands;
 use crate::leader::Leadership;
 use crate::log_time::LogClock;
 use crate::peers::{
-    Directory, MergeStatus, Neighbours, OwnVitals, Pace, Part, Past, Peers, Program, Reminder,
-    Vitals, WentBack, convert, name_start, remembered,
+    Directory, MergeStatus, OwnVitals, Pace, Part, Past, PeerProbes, Peers, Program, Reminder,
+    RollbackState, Vitals, convert, insert_boot_number, remembered,
 };
 use crate::quorum::QuorumCheck;
 use crate::raft::stored::{
@@ -47,14 +47,14 @@ use crate::storage::screens::ScreenStore;
 use crate::submit::answer_to_wire;
 
 pub use self::arrivals::Arrivals;
-use self::thrifty::{Append, several_at_a_time};
+use self::thrifty::{Append, batch_appends};
 
 pub struct PeerService<RT: AsyncRuntime> {
     pub raft: Raft<RT>,
     pub directory: Directory,
     /// Used to fetch records from other nodes.
     pub peers: Peers<RT>,
-    pub neighbours: Neighbours,
+    pub neighbours: PeerProbes,
     pub state: State,
     /// Observes the timestamps of replicated entries.
     pub clock: LogClock<RT>,
@@ -67,8 +67,8 @@ pub struct PeerService<RT: AsyncRuntime> {
     pub screens: Arc<ScreenStore>,
     /// Isolates this node during a drill.
     pub fence: Fence,
-    pub keeper: Arc<dyn Keeper>,
-    pub key_kept: KeyKept,
+    pub keeper: Arc<dyn SecretStore>,
+    pub key_kept: CaKeyPresence,
     pub lead: Leadership<RT>,
     pub vitals: OwnVitals,
     /// Disk rollback detection. Raft requests wait until the check has completed.
@@ -94,7 +94,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
     }
 
     /// Authorises the caller of a background transfer and returns the pacer for its link.
-    fn pace_of<T>(&self, request: &Request<T>) -> Result<Pace<RT>, Status> {
+    fn authorise_transfer<T>(&self, request: &Request<T>) -> Result<Pace<RT>, Status> {
         let asks = self.check(request)?;
         let member = self.directory.get(asks);
         let member = member.ok_or_else(|| refused("only members fetch what others keep"))?;
@@ -103,15 +103,15 @@ impl<RT: AsyncRuntime> PeerService<RT> {
 
     /// Authorises the caller of a Raft RPC. Handlers must also wait for the disk rollback check
     /// before responding.
-    fn check_raft<T>(&self, request: &Request<T>) -> Result<(), Status> {
-        self.directory.check_home(self.check(request)?, request.metadata())
+    fn authorise_raft_call<T>(&self, request: &Request<T>) -> Result<(), Status> {
+        self.directory.check_not_clone(self.check(request)?, request.metadata())
     }
 
     /// Decodes a vote request, rejecting it if the candidate lacks entries that this node once
     /// held.
     fn candidate(&self, request: v1::VoteRequest) -> Result<VoteRequest<Types<RT>>, Status> {
         let request = convert::vote_request_from_wire(request).map_err(refused)?;
-        if !self.past.may_vote_for(request.last_log_id) {
+        if !self.past.can_vote_for(request.last_log_id) {
             let words = "this node has had more of the log than the candidate has";
             return Err(Status::failed_precondition(words));
         }
@@ -151,10 +151,10 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         &self,
         request: Request<Streaming<v1::AppendRequest>>,
     ) -> Result<Response<Self::AppendStream>, Status> {
-        self.check_raft(&request)?;
+        self.authorise_raft_call(&request)?;
         self.past.asked().await;
         if let Some(reminder) = Reminder::read(request.metadata()) {
-            self.past.remind(&self.raft, reminder).await;
+            self.past.check_reminder(&self.raft, reminder).await;
         }
         #[cfg(any(debug_assertions, feature = "mutations"))]
         let takes_later_commits = self.takes_later_commits;
@@ -192,7 +192,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         };
         // Per-request bookkeeping, processed once Raft has accepted the request.
         let (sent, mut unanswered) = mpsc::unbounded_channel();
-        let requests = several_at_a_time(Box::pin(appends), is_spare).map(move |append| {
+        let requests = batch_appends(Box::pin(appends), is_spare).map(move |append| {
             let Append { request, at, stamp, requests } = append;
             // The response stream lives as long as the request stream.
             let _ = sent.send((request.vote.leader_id, at, stamp, requests));
@@ -211,11 +211,11 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
                 }
                 times = requests;
             }
-            let answer = answer.map(convert::appended_to_wire::<RT>).map_err(failed);
+            let answer = answer.map(convert::append_response_to_wire::<RT>).map_err(failed);
             stream::iter(repeat_n(answer, times))
         });
         let mut response: Response<Self::AppendStream> = Response::new(Box::pin(answers));
-        name_start(self.directory.start(), response.metadata_mut());
+        insert_boot_number(self.directory.start(), response.metadata_mut());
         Ok(response)
     }
 
@@ -223,7 +223,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         &self,
         request: Request<v1::VoteRequest>,
     ) -> Result<Response<v1::VoteResponse>, Status> {
-        self.check_raft(&request)?;
+        self.authorise_raft_call(&request)?;
         self.past.asked().await;
         let request = self.candidate(request.into_inner())?;
         let response = self.raft.vote(request).await.map_err(failed)?;
@@ -234,7 +234,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         &self,
         request: Request<v1::VoteRequest>,
     ) -> Result<Response<v1::VoteResponse>, Status> {
-        self.check_raft(&request)?;
+        self.authorise_raft_call(&request)?;
         self.past.asked().await;
         let request = self.candidate(request.into_inner())?;
         let response = self.raft.pre_vote(request).await.map_err(failed)?;
@@ -245,18 +245,18 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         &self,
         request: Request<v1::TransferLeaderRequest>,
     ) -> Result<Response<v1::TransferLeaderResponse>, Status> {
-        self.check_raft(&request)?;
+        self.authorise_raft_call(&request)?;
         self.past.asked().await;
         let request = convert::transfer_from_wire(request.into_inner()).map_err(refused)?;
         let response = self.raft.handle_transfer_leader(request).await.map_err(failed)?;
-        Ok(Response::new(convert::transferred_to_wire(response)))
+        Ok(Response::new(convert::transfer_response_to_wire(response)))
     }
 
     async fn install_snapshot(
         &self,
         request: Request<Streaming<v1::SnapshotChunk>>,
     ) -> Result<Response<v1::SnapshotResponse>, Status> {
-        self.check_raft(&request)?;
+        self.authorise_raft_call(&request)?;
         self.past.asked().await;
         let part = Part::read(request.metadata());
         let (vote, received) = self.arrivals.receive::<RT>(part, request.into_inner()).await?;
@@ -267,7 +267,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         let response = response.map_err(failed)?;
         let vote = Some(vote_to_stored(&response.vote));
         let mut response = Response::new(v1::SnapshotResponse { vote });
-        name_start(self.directory.start(), response.metadata_mut());
+        insert_boot_number(self.directory.start(), response.metadata_mut());
         Ok(response)
     }
 
@@ -275,24 +275,24 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         &self,
         request: Request<v1::FetchRecordsRequest>,
     ) -> Result<Response<Self::FetchRecordsStream>, Status> {
-        let pace = self.pace_of(&request)?;
-        Ok(Response::new(self.records_of(request.into_inner(), pace).await?))
+        let pace = self.authorise_transfer(&request)?;
+        Ok(Response::new(self.stream_records(request.into_inner(), pace).await?))
     }
 
     async fn fetch_events(
         &self,
         request: Request<v1::FetchEventsRequest>,
     ) -> Result<Response<Self::FetchEventsStream>, Status> {
-        let pace = self.pace_of(&request)?;
-        Ok(Response::new(self.events_back(request.into_inner(), pace)))
+        let pace = self.authorise_transfer(&request)?;
+        Ok(Response::new(self.stream_events_backwards(request.into_inner(), pace)))
     }
 
     async fn fetch_screens(
         &self,
         request: Request<v1::FetchScreensRequest>,
     ) -> Result<Response<Self::FetchScreensStream>, Status> {
-        let pace = self.pace_of(&request)?;
-        Ok(Response::new(self.screens_of(request.into_inner(), pace)))
+        let pace = self.authorise_transfer(&request)?;
+        Ok(Response::new(self.stream_screens(request.into_inner(), pace)))
     }
 
     async fn read_index(
@@ -424,7 +424,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
     ) -> Result<Response<TransferLeaderResponse>, Status> {
         self.check(&request)?;
         let wish = decode_submission(&request.into_inner().submission).map_err(refused)?;
-        Ok(Response::new(self.lead.transfer_here(wish).await.to_wire()))
+        Ok(Response::new(self.lead.transfer_as_leader(wish).await.to_wire()))
     }
 
     async fn raise_version(
@@ -433,7 +433,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
     ) -> Result<Response<Answer>, Status> {
         self.check(&request)?;
         let wish = decode_submission(&request.into_inner().submission).map_err(refused)?;
-        Ok(Response::new(answer_to_wire(self.lead.raise_version_here(wish).await)))
+        Ok(Response::new(answer_to_wire(self.lead.raise_level_as_leader(wish).await)))
     }
 
     async fn probe(
@@ -444,7 +444,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         self.directory.note_call(asks, request.metadata());
         self.neighbours.called::<RT>(asks);
         let lines = match request.get_ref().lines {
-            true => convert::lines_to_wire(&self.neighbours.lines()),
+            true => convert::links_to_wire(&self.neighbours.lines()),
             false => Vec::new(),
         };
         let remembered = match request.get_ref().began {
@@ -453,7 +453,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         };
         let Vitals { disk, certificate_until_ms, records_missing, went_back } =
             self.vitals.read::<RT>();
-        let lacks_records = self.records.is_index_lacking();
+        let lacks_records = self.records.is_index_incomplete();
         let confirmed = self.clock.last_quorum().map(|at| self.clock.time_at(at));
         let merge = match &self.islands {
             Some(islands) => islands.merge_status(&self.state, confirmed),
@@ -484,11 +484,11 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             lines,
             applied_id: view.applied().as_ref().map(log_id_to_stored),
             went_back: went_back.is_some(),
-            lacks_log: went_back == Some(WentBack::Lacks),
+            lacks_log: went_back == Some(RollbackState::MissingEntries),
             remembered,
             asker_runs_at: self.directory.copies().of(asks).map(Vec::from).unwrap_or_default(),
         });
-        name_start(self.directory.start(), response.metadata_mut());
+        insert_boot_number(self.directory.start(), response.metadata_mut());
         Ok(response)
     }
 }

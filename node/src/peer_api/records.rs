@@ -22,20 +22,20 @@ use super::{PeerService, failed, refused};
 use crate::peers::{Pace, convert};
 use crate::raft::NodeId;
 use crate::rpc::Channel;
-use crate::seams::Room;
+use crate::seams::DiskSpace;
 use crate::storage::records::{LoggedRecord, Period, SegmentInfo};
 
 /// Retry interval when no other node has any of the missing records.
-const FILL_EVERY: Duration = Duration::from_secs(2);
+const BACKFILL_INTERVAL: Duration = Duration::from_secs(2);
 /// Retry interval for an unavailable range while other ranges are still arriving. It is longer
 /// because a node that is down delays every request.
-const AGAIN_AFTER: Duration = Duration::from_secs(60);
+const RANGE_RETRY_DELAY: Duration = Duration::from_secs(60);
 /// Interval between log messages about missing records.
-const TELL_EVERY: Duration = Duration::from_secs(60);
+const LOG_INTERVAL: Duration = Duration::from_secs(60);
 
 /// A peer's response to a request for the records of a log range.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Sent {
+enum RangeResponse {
     Records,
     Nothing,
     /// The peer has deleted the records of this range and all older ones.
@@ -43,14 +43,14 @@ enum Sent {
 }
 
 /// Received records that have not yet been written to a segment.
-struct Arriving {
+struct ReceivedRecords {
     wanted: RangeInclusive<u64>,
     /// The first log index of the segment.
     from: u64,
     records: Vec<LoggedRecord>,
 }
 
-impl Arriving {
+impl ReceivedRecords {
     fn new(wanted: RangeInclusive<u64>) -> Self {
         Self { from: *wanted.start(), wanted, records: Vec::new() }
     }
@@ -89,14 +89,14 @@ impl<RT: AsyncRuntime> PeerService<RT> {
     // -- Serving peers ----------------------------------------------------------------------------
 
     /// Streams the records of a log range, segment by segment.
-    pub(super) async fn records_of(
+    pub(super) async fn stream_records(
         &self,
         request: v1::FetchRecordsRequest,
         pace: Pace<RT>,
     ) -> Result<BoxStream<'static, Result<v1::RecordsChunk, Status>>, Status> {
         let v1::FetchRecordsRequest { from, to, latest } = request;
         if latest {
-            return self.latest_of(from..=to, pace).await;
+            return self.stream_latest_records(from..=to, pace).await;
         }
         if self.records.is_missing(from) {
             // Older releases assume that anything before the first record received was deleted.
@@ -122,7 +122,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
     }
 
     /// Streams the newest locally readable records of a log range.
-    async fn latest_of(
+    async fn stream_latest_records(
         &self,
         range: RangeInclusive<u64>,
         pace: Pace<RT>,
@@ -149,8 +149,8 @@ impl<RT: AsyncRuntime> PeerService<RT> {
     // -- Backfilling this node --------------------------------------------------------------------
 
     /// Backfills missing records and logs the missing period once a minute. Never returns.
-    pub async fn fill_records(&self) {
-        future::join(self.fetch_missing(), self.tell_missing()).await;
+    pub async fn backfill_records(&self) {
+        future::join(self.fetch_missing(), self.log_missing_records()).await;
     }
 
     async fn fetch_missing(&self) {
@@ -164,24 +164,24 @@ impl<RT: AsyncRuntime> PeerService<RT> {
                 continue;
             }
             let now = RT::Instant::now();
-            in_vain.retain(|(_, at)| now.saturating_duration_since(*at) < AGAIN_AFTER);
+            in_vain.retain(|(_, at)| now.saturating_duration_since(*at) < RANGE_RETRY_DELAY);
             missing.retain(|range| in_vain.iter().all(|(other, _)| other != range));
             let has_room = self.has_room().await;
             // Newest first, since recent records are queried most.
             let Some(range) = missing.pop().filter(|_| has_room) else {
-                RT::sleep(FILL_EVERY).await;
+                RT::sleep(BACKFILL_INTERVAL).await;
                 in_vain.clear();
                 continue;
             };
-            if !self.fill(range.clone(), &mut source).await {
+            if !self.backfill_range(range.clone(), &mut source).await {
                 in_vain.push((range, now));
             }
         }
     }
 
-    async fn tell_missing(&self) {
+    async fn log_missing_records(&self) {
         loop {
-            if let Some(Period { from, to }) = self.records.missing_time() {
+            if let Some(Period { from, to }) = self.records.missing_period() {
                 let to = to.min(self.state.view().centre().now());
                 let (from, to) = (written(from), written(to));
                 match self.has_room().await {
@@ -198,14 +198,14 @@ impl<RT: AsyncRuntime> PeerService<RT> {
                     ),
                 }
             }
-            RT::sleep(TELL_EVERY).await;
+            RT::sleep(LOG_INTERVAL).await;
         }
     }
 
     /// Returns whether the disk has space for backfill. The node can run without this data, but not
     /// with a full disk.
     pub(super) async fn has_room(&self) -> bool {
-        let is_enough = |Room { free, size }| free >= size / 100 * DISK_FREE_PERCENT_MIN;
+        let is_enough = |DiskSpace { free, size }| free >= size / 100 * DISK_FREE_PERCENT_MIN;
         self.vitals.room.now::<RT>().await.is_none_or(is_enough)
     }
 
@@ -213,7 +213,11 @@ impl<RT: AsyncRuntime> PeerService<RT> {
     /// records arrived or no peer retains them any longer.
     ///
     /// `source` tracks the last peer that supplied records, which is tried first.
-    async fn fill(&self, range: RangeInclusive<u64>, source: &mut Option<NodeId>) -> bool {
+    async fn backfill_range(
+        &self,
+        range: RangeInclusive<u64>,
+        source: &mut Option<NodeId>,
+    ) -> bool {
         let leader = self.raft.current_leader().await;
         let mut members = self.directory.others();
         // Try the leader last to keep load off it.
@@ -222,12 +226,12 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         for (node, member) in members {
             let peer = self.peers.bulk(node, &member);
             match self.fetch_latest(peer, range.clone()).await {
-                Ok(Sent::Records) => {
+                Ok(RangeResponse::Records) => {
                     *source = Some(node);
                     return true;
                 }
-                Ok(Sent::Nothing) => {}
-                Ok(Sent::Deleted) => are_deleted = true,
+                Ok(RangeResponse::Nothing) => {}
+                Ok(RangeResponse::Deleted) => are_deleted = true,
                 Err(why) => {
                     tracing::debug!(node, %why, "records cannot be had from this node");
                     have_answered = false;
@@ -253,15 +257,15 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         &self,
         mut peer: PeerClient<Channel<RT>>,
         range: RangeInclusive<u64>,
-    ) -> Result<Sent, Status> {
+    ) -> Result<RangeResponse, Status> {
         let (from, to) = (*range.start(), *range.end());
         let wanted = v1::FetchRecordsRequest { from, to, latest: true };
         let mut chunks = peer.fetch_records(wanted).await?.into_inner();
-        let mut arriving = Arriving::new(range);
-        let mut sent = Sent::Nothing;
+        let mut arriving = ReceivedRecords::new(range);
+        let mut sent = RangeResponse::Nothing;
         loop {
             let (complete_to, cut) = match chunks.message().await {
-                Ok(Some(chunk)) if chunk.deleted => return Ok(Sent::Deleted),
+                Ok(Some(chunk)) if chunk.deleted => return Ok(RangeResponse::Deleted),
                 Ok(Some(chunk)) => (arriving.add(chunk)?, None),
                 Ok(None) => return Ok(sent),
                 Err(status) => (arriving.complete_to(), Some(status)),
@@ -269,10 +273,10 @@ impl<RT: AsyncRuntime> PeerService<RT> {
             if let Some(to) = complete_to {
                 let (range, records) = arriving.take(to);
                 self.store_records(range, records).await?;
-                sent = Sent::Records;
+                sent = RangeResponse::Records;
             }
             match cut {
-                Some(status) if sent == Sent::Nothing => return Err(status),
+                Some(status) if sent == RangeResponse::Nothing => return Err(status),
                 Some(_) => return Ok(sent),
                 None => {}
             }
@@ -375,7 +379,7 @@ mod tests {
             records.iter().map(|record| (record.index, record.ordinal)).collect::<Vec<_>>()
         };
         // The peer has no records of entries 10 to 14.
-        let mut arriving = Arriving::new(10..=30);
+        let mut arriving = ReceivedRecords::new(10..=30);
         assert_eq!(arriving.add(chunk(15, &[(16, 0), (18, 0)], None)).unwrap(), None);
         assert_eq!(arriving.add(chunk(15, &[(18, 1)], Some(20))).unwrap(), Some(20));
         let (range, records) = arriving.take(20);
@@ -394,9 +398,9 @@ mod tests {
         let covered =
             |from, to| v1::RecordsChunk { from, covered_to: Some(to), ..Default::default() };
         for (from, to) in [(9, 20), (31, 31), (10, 31), (20, 19)] {
-            Arriving::new(10..=30).add(covered(from, to)).unwrap_err();
+            ReceivedRecords::new(10..=30).add(covered(from, to)).unwrap_err();
         }
-        assert_eq!(Arriving::new(10..=30).add(covered(10, 30)).unwrap(), Some(30));
+        assert_eq!(ReceivedRecords::new(10..=30).add(covered(10, 30)).unwrap(), Some(30));
     }
 
     #[test]

@@ -36,11 +36,11 @@ use crate::raft::{NodeId, Types};
 /// Maximum time an entry is held back for batching. Timer granularity adds up to 1 ms.
 const WAIT_MAX: Duration = Duration::from_millis(3);
 /// Number of consecutive single-entry requests required before batching starts.
-const IN_A_ROW: u32 = 4;
+const STREAK_MIN: u32 = 4;
 /// Number of entries processed unbatched to measure the baseline interval between commands.
-const MEASURED: u32 = 128;
+const BASELINE_ENTRIES: u32 = 128;
 /// Number of entries between measurements.
-const PERIOD: u32 = 8_192;
+const BASELINE_PERIOD_ENTRIES: u32 = 8_192;
 
 /// An append request from the leader, or several consecutive requests merged together.
 pub(super) struct Append<RT: AsyncRuntime> {
@@ -80,7 +80,7 @@ impl<RT: AsyncRuntime> Append<RT> {
 }
 
 /// Tracks the arrival rate of single-entry requests.
-struct Course<RT: AsyncRuntime> {
+struct ArrivalTracker<RT: AsyncRuntime> {
     /// Arrival time of the latest request.
     last: RT::Instant,
     /// Number of consecutive single-entry requests. When idle, the leader sends an empty request,
@@ -94,7 +94,7 @@ struct Course<RT: AsyncRuntime> {
     interval_max: Duration,
 }
 
-impl<RT: AsyncRuntime> Course<RT> {
+impl<RT: AsyncRuntime> ArrivalTracker<RT> {
     fn note(&mut self, append: &Append<RT>) {
         let since = append.at.saturating_duration_since(self.last);
         self.last = append.at;
@@ -102,12 +102,12 @@ impl<RT: AsyncRuntime> Course<RT> {
         if self.in_a_row < 2 {
             return;
         }
-        self.counted = self.counted % PERIOD + 1;
-        let averaged = self.counted.min(MEASURED);
+        self.counted = self.counted % BASELINE_PERIOD_ENTRIES + 1;
+        let averaged = self.counted.min(BASELINE_ENTRIES);
         // Limit the effect of outliers.
         let since = since.min(WAIT_MAX);
         self.interval = (self.interval * (averaged - 1) + since) / averaged;
-        if self.counted == MEASURED {
+        if self.counted == BASELINE_ENTRIES {
             self.interval_max = (self.interval * 9 / 8).min(WAIT_MAX / 2);
         } else if self.interval > self.interval_max {
             // The leader depends on this node. Disable batching until the next measurement.
@@ -116,18 +116,20 @@ impl<RT: AsyncRuntime> Course<RT> {
     }
 
     /// Returns whether to hold back the latest entry because the next is likely to arrive in time.
-    fn may_wait(&self) -> bool {
-        self.in_a_row >= IN_A_ROW && self.counted > MEASURED && self.interval <= self.interval_max
+    fn should_hold_back(&self) -> bool {
+        self.in_a_row >= STREAK_MIN
+            && self.counted > BASELINE_ENTRIES
+            && self.interval <= self.interval_max
     }
 }
 
 /// Batches consecutive single-entry appends. `is_spare` returns whether the given leader has a
 /// quorum without this node.
-pub(super) fn several_at_a_time<RT: AsyncRuntime>(
+pub(super) fn batch_appends<RT: AsyncRuntime>(
     appends: impl Stream<Item = Append<RT>> + Send + Unpin,
     is_spare: impl Fn(NodeId) -> bool + Send,
 ) -> impl Stream<Item = Append<RT>> + Send {
-    let course = Course::<RT> {
+    let course = ArrivalTracker::<RT> {
         last: RT::Instant::now(),
         in_a_row: 0,
         counted: 0,
@@ -142,7 +144,7 @@ pub(super) fn several_at_a_time<RT: AsyncRuntime>(
         };
         let mut next = None;
         course.note(&taken);
-        let waits = course.may_wait() && is_spare(taken.request.vote.leader_id.node_id);
+        let waits = course.should_hold_back() && is_spare(taken.request.vote.leader_id.node_id);
         let until = taken.at + WAIT_MAX;
         while waits
             && taken.at < until
@@ -211,8 +213,8 @@ mod tests {
                 receive,
                 |mut receive| async move { Some((receive.recv().await?, receive)) },
             );
-        let mut taken = several_at_a_time::<TokioRuntime>(Box::pin(requests), |_| true).boxed();
-        let last = u64::from(MEASURED) + 1;
+        let mut taken = batch_appends::<TokioRuntime>(Box::pin(requests), |_| true).boxed();
+        let last = u64::from(BASELINE_ENTRIES) + 1;
         for before in 0..last {
             assert!(send.send(request(before, true, before)).is_ok());
             assert_eq!(sizes(taken.next().now_or_never()), Some((1, 1)), "it does not wait");

@@ -16,7 +16,7 @@ use crate::raft::{LeaderId, LogId, Vote};
 
 /// Header carrying a [`Remembered`](v1::Remembered) message. Older releases neither send nor read
 /// it.
-const HAD: &str = "quorumcall-had-bin";
+const ACKNOWLEDGED_HEADER: &str = "quorumcall-had-bin";
 
 /// An entry that a node must have, unless it has since followed a leader later than `leader`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -30,12 +30,13 @@ impl Reminder {
         let vote = vote_to_stored(&Vote { leader_id: self.leader, committed: true });
         let had = Some(log_id_to_stored(&self.had));
         let message = v1::Remembered { had, last: None, vote: Some(vote) };
-        call.insert_bin(HAD, MetadataValue::from_bytes(&message.encode_to_vec()));
+        call.insert_bin(ACKNOWLEDGED_HEADER, MetadataValue::from_bytes(&message.encode_to_vec()));
     }
 
     /// Reads the reminder from request metadata. Returns `None` if it is absent or malformed.
     pub(crate) fn read(call: &MetadataMap) -> Option<Self> {
-        let message = v1::Remembered::decode(call.get_bin(HAD)?.to_bytes().ok()?).ok()?;
+        let message =
+            v1::Remembered::decode(call.get_bin(ACKNOWLEDGED_HEADER)?.to_bytes().ok()?).ok()?;
         let leader = vote_from_stored(message.vote?).leader_id;
         Some(Self { leader, had: log_id_from_stored(message.had?) })
     }
@@ -59,7 +60,7 @@ impl Acknowledged {
     }
 
     /// Records that the peer has persisted the committed `entry`.
-    pub(super) fn has_committed(&self, entry: Option<LogId>) {
+    pub(super) fn record_committed(&self, entry: Option<LogId>) {
         let mut inner = self.inner();
         inner.committed = inner.committed.max(entry);
     }
@@ -88,7 +89,7 @@ mod tests {
         let entry = |index| LogId::new(first, index);
         let peer = Acknowledged::default();
         assert_eq!(peer.reminder(first), None);
-        peer.has_committed(Some(entry(5)));
+        peer.record_committed(Some(entry(5)));
         peer.matches(first, entry(9));
         for (leader, had) in [(first, entry(9)), (second, entry(5))] {
             let mut call = MetadataMap::new();

@@ -15,16 +15,16 @@ use openraft_rt::{AsyncRuntime, Instant as _};
 use crate::raft::Types;
 
 /// How long to wait for the next entries. Timer granularity adds up to 1 ms.
-const SOON: Duration = Duration::from_millis(1);
-/// Number of consecutive times that entries must arrive within `SOON` before commit-only requests
+const PIGGYBACK_WAIT: Duration = Duration::from_millis(1);
+/// Number of consecutive times that entries must arrive within `PIGGYBACK_WAIT` before commit-only requests
 /// are dropped.
-const IN_A_ROW: u32 = 3;
+const STREAK_MIN: u32 = 3;
 
 /// Recent request pattern for one follower.
-struct Course<RT: AsyncRuntime> {
+struct RequestPattern<RT: AsyncRuntime> {
     /// When the last commit-only request was sent, if no entries have followed.
     told: Option<RT::Instant>,
-    /// Number of consecutive times that entries followed such a request within `SOON`.
+    /// Number of consecutive times that entries followed such a request within `PIGGYBACK_WAIT`.
     soon: u32,
 }
 
@@ -32,11 +32,11 @@ struct Course<RT: AsyncRuntime> {
 pub(super) fn with_entries<RT: AsyncRuntime>(
     requests: impl Stream<Item = AppendEntriesRequest<Types<RT>>> + Send + Unpin,
 ) -> impl Stream<Item = AppendEntriesRequest<Types<RT>>> + Send {
-    let course = Course::<RT> { told: None, soon: 0 };
+    let course = RequestPattern::<RT> { told: None, soon: 0 };
     stream::unfold((requests, course), |(mut requests, mut course)| async move {
         let mut request = requests.next().await?;
-        if request.entries.is_empty() && course.soon >= IN_A_ROW {
-            match RT::timeout(SOON, requests.next()).await {
+        if request.entries.is_empty() && course.soon >= STREAK_MIN {
+            match RT::timeout(PIGGYBACK_WAIT, requests.next()).await {
                 // The next request has the same leader and at least the same commit index.
                 Ok(Some(next)) => request = next,
                 Ok(None) => {}
@@ -47,7 +47,7 @@ pub(super) fn with_entries<RT: AsyncRuntime>(
         if request.entries.is_empty() {
             course.told = Some(now);
         } else if let Some(told) = course.told.take() {
-            let is_soon = now.saturating_duration_since(told) <= SOON;
+            let is_soon = now.saturating_duration_since(told) <= PIGGYBACK_WAIT;
             course.soon = if is_soon { course.soon.saturating_add(1) } else { 0 };
         }
         Some((request, (requests, course)))
@@ -94,7 +94,7 @@ mod tests {
             );
         let mut sent = Box::pin(with_entries::<TokioRuntime>(Box::pin(requests)));
         let began = tokio::time::Instant::now();
-        for index in 1..=u64::from(IN_A_ROW) {
+        for index in 1..=u64::from(STREAK_MIN) {
             send.send(request(None, index)).expect("it is read");
             assert_eq!(told(sent.next().await), (0, index));
             send.send(request(Some(index + 1), index)).expect("it is read");
@@ -110,7 +110,7 @@ mod tests {
         send.send(request(None, 8)).expect("it is read");
         assert_eq!(told(sent.next().await), (0, 8));
         let waited = began.elapsed();
-        assert!((SOON..=2 * SOON).contains(&waited), "{waited:?}");
+        assert!((PIGGYBACK_WAIT..=2 * PIGGYBACK_WAIT).contains(&waited), "{waited:?}");
         send.send(request(None, 9)).expect("it is read");
         assert_eq!(told(sent.next().await), (0, 9));
         assert_eq!(began.elapsed(), waited);

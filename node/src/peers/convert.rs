@@ -14,7 +14,7 @@ use openraft_rt::AsyncRuntime;
 use proto::peer::v1;
 use proto::stored::v1 as stored;
 
-use super::lines::{Line, LinesFrom};
+use super::lines::{Line, NodeLinks};
 use crate::raft::stored::{
     Malformed, log_id_from_stored, log_id_to_stored, payload_from_bytes, payload_to_bytes,
     vote_from_stored, vote_to_stored,
@@ -62,7 +62,7 @@ pub(crate) fn append_from_wire<RT: AsyncRuntime>(
     })
 }
 
-pub(crate) fn appended_to_wire<RT: AsyncRuntime>(
+pub(crate) fn append_response_to_wire<RT: AsyncRuntime>(
     result: StreamAppendResult<Types<RT>>,
 ) -> v1::AppendResponse {
     use v1::append_response::{Matched, Result as Wire};
@@ -74,7 +74,7 @@ pub(crate) fn appended_to_wire<RT: AsyncRuntime>(
     v1::AppendResponse { result: Some(result) }
 }
 
-pub(crate) fn appended_from_wire<RT: AsyncRuntime>(
+pub(crate) fn append_response_from_wire<RT: AsyncRuntime>(
     response: v1::AppendResponse,
 ) -> Result<StreamAppendResult<Types<RT>>, Malformed> {
     use v1::append_response::Result as Wire;
@@ -142,7 +142,7 @@ pub(crate) fn transfer_from_wire<RT: AsyncRuntime>(
     Ok(TransferLeaderRequest::new(vote(request.from)?, request.to, last))
 }
 
-pub(crate) fn transferred_to_wire<RT: AsyncRuntime>(
+pub(crate) fn transfer_response_to_wire<RT: AsyncRuntime>(
     response: TransferLeaderResponse<Types<RT>>,
 ) -> v1::TransferLeaderResponse {
     use v1::transfer_leader_response::{NotFlushed, Refusal};
@@ -158,7 +158,7 @@ pub(crate) fn transferred_to_wire<RT: AsyncRuntime>(
     v1::TransferLeaderResponse { refusal }
 }
 
-pub(crate) fn transferred_from_wire<RT: AsyncRuntime>(
+pub(crate) fn transfer_response_from_wire<RT: AsyncRuntime>(
     request: &TransferLeaderRequest<Types<RT>>,
     response: v1::TransferLeaderResponse,
 ) -> TransferLeaderResponse<Types<RT>> {
@@ -199,7 +199,7 @@ pub(crate) fn ranges_from_wire(wire: &[u64]) -> Vec<RangeInclusive<u64>> {
     wire.chunks_exact(2).map(|ends| ends[0]..=ends[1]).collect()
 }
 
-pub(crate) fn lines_to_wire(lines: &LinesFrom) -> Vec<v1::Line> {
+pub(crate) fn links_to_wire(lines: &NodeLinks) -> Vec<v1::Line> {
     let to_wire = |(node, line): (&NodeId, &Line)| {
         let round_trip_us = match line {
             Line::Works(round_trip) => Some(round_trip.as_micros() as u64),
@@ -210,7 +210,7 @@ pub(crate) fn lines_to_wire(lines: &LinesFrom) -> Vec<v1::Line> {
     lines.iter().map(to_wire).collect()
 }
 
-pub(crate) fn lines_from_wire(wire: &[v1::Line]) -> LinesFrom {
+pub(crate) fn links_from_wire(wire: &[v1::Line]) -> NodeLinks {
     let from_wire = |line: &v1::Line| match line.round_trip_us {
         Some(us) => (line.node, Line::Works(Duration::from_micros(us))),
         None => (line.node, Line::Broken),

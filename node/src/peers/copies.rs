@@ -12,12 +12,12 @@ use crate::raft::NodeId;
 
 /// Number of reappearances of earlier boot numbers that indicate a clone. Nodes probe each other
 /// every second, so detection takes about two seconds.
-const RETURNS_MIN: u32 = 3;
+const REAPPEARANCES_MIN: u32 = 3;
 /// Number of consecutive calls with one boot number after which the other process is considered
 /// stopped.
-const ALONE_AFTER: u32 = 10;
+const CLONE_GONE_CALLS: u32 = 10;
 /// Number of boot numbers remembered per node.
-const EARLIER_MAX: usize = 4;
+const BOOT_HISTORY_MAX: usize = 4;
 /// Maximum stored address length in bytes. An alarm must fit two addresses.
 pub const ADDRESS_BYTES_MAX: usize = 60;
 
@@ -56,7 +56,7 @@ impl Copies {
         let heard = all.entry(node).or_default();
         if heard.starts.back().is_some_and(|last| last.number == number) {
             heard.in_a_row = heard.in_a_row.saturating_add(1);
-            if heard.in_a_row >= ALONE_AFTER {
+            if heard.in_a_row >= CLONE_GONE_CALLS {
                 heard.returns = 0;
             }
             return;
@@ -72,7 +72,7 @@ impl Copies {
         // Header values are ASCII, so this is a character boundary.
         let address = address.get(..ADDRESS_BYTES_MAX).unwrap_or(address).to_owned();
         heard.starts.push_back(start.unwrap_or(Start { number, address }));
-        if heard.starts.len() > EARLIER_MAX {
+        if heard.starts.len() > BOOT_HISTORY_MAX {
             heard.starts.pop_front();
         }
     }
@@ -85,7 +85,7 @@ impl Copies {
     /// Returns the addresses of both processes if the node's disk has been cloned.
     pub fn of(&self, node: NodeId) -> Option<[String; 2]> {
         let all = self.all();
-        let heard = all.get(&node).filter(|heard| heard.returns >= RETURNS_MIN)?;
+        let heard = all.get(&node).filter(|heard| heard.returns >= REAPPEARANCES_MIN)?;
         let mut last = heard.starts.iter().rev().map(|start| start.address.clone());
         let (one, other) = (last.next()?, last.next()?);
         // Sort so that the order is stable across calls.
@@ -96,15 +96,15 @@ impl Copies {
     /// the node has not called or its disk has been cloned.
     pub fn says(&self, node: NodeId) -> Option<String> {
         let all = self.all();
-        let heard = all.get(&node).filter(|heard| heard.returns < RETURNS_MIN)?;
+        let heard = all.get(&node).filter(|heard| heard.returns < REAPPEARANCES_MIN)?;
         Some(heard.starts.back()?.address.clone())
     }
 
     /// Returns whether the boot number belongs to a clone rather than to the process at the
     /// member's registered address.
-    pub(super) fn is_stray(&self, node: NodeId, number: u64) -> bool {
+    pub(super) fn is_clone(&self, node: NodeId, number: u64) -> bool {
         let all = self.all();
-        let heard = all.get(&node).filter(|heard| heard.returns >= RETURNS_MIN);
+        let heard = all.get(&node).filter(|heard| heard.returns >= REAPPEARANCES_MIN);
         heard.and_then(|heard| heard.at_home).is_some_and(|at_home| at_home != number)
     }
 }
@@ -119,17 +119,17 @@ mod tests {
         copies.answered(3, 1);
         for _ in 0..2 {
             copies.called(3, 1, "odesa-1:7400");
-            assert!(copies.of(3).is_none() && !copies.is_stray(3, 2));
+            assert!(copies.of(3).is_none() && !copies.is_clone(3, 2));
             copies.called(3, 2, "copy:7400");
         }
         copies.called(3, 1, "odesa-1:7400");
         assert_eq!(copies.of(3), Some(["copy:7400".to_owned(), "odesa-1:7400".to_owned()]));
-        assert!(copies.is_stray(3, 2) && !copies.is_stray(3, 1));
+        assert!(copies.is_clone(3, 2) && !copies.is_clone(3, 1));
         assert_eq!((copies.of(1), copies.says(3)), (None, None));
-        for _ in 0..ALONE_AFTER {
+        for _ in 0..CLONE_GONE_CALLS {
             copies.called(3, 1, "odesa-1:7400");
         }
-        assert!(copies.of(3).is_none() && !copies.is_stray(3, 2));
+        assert!(copies.of(3).is_none() && !copies.is_clone(3, 2));
         assert_eq!(copies.says(3).as_deref(), Some("odesa-1:7400"));
     }
 
@@ -143,7 +143,7 @@ mod tests {
             if start % 20 == 0 {
                 copies.called(3, start, "odesa-1:7400");
             }
-            for _ in 0..ALONE_AFTER {
+            for _ in 0..CLONE_GONE_CALLS {
                 copies.called(3, start + 1, "odesa-1:7400");
             }
             assert_eq!(copies.of(3), None);

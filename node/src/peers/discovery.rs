@@ -11,16 +11,16 @@ use super::network::Peers;
 use crate::raft::stored::member_from_stored;
 
 /// Minimum interval between discovery rounds.
-const ASK_EVERY: Duration = Duration::from_secs(2);
-const ASK_TIMEOUT: Duration = Duration::from_secs(1);
+const DISCOVERY_INTERVAL: Duration = Duration::from_secs(2);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Requests the member list from all known members whenever an unknown node calls.
 pub async fn discover<RT: AsyncRuntime>(directory: Directory, peers: Peers<RT>) {
     loop {
-        directory.stranger_called().await;
+        directory.wait_for_unknown_caller().await;
         for (node, member) in directory.others() {
             let mut peer = peers.urgent(node, &member);
-            let asked = RT::timeout(ASK_TIMEOUT, peer.members(MembersRequest {})).await;
+            let asked = RT::timeout(REQUEST_TIMEOUT, peer.members(MembersRequest {})).await;
             let Ok(Ok(answer)) = asked else { continue };
             let members = answer.into_inner().members.into_iter();
             match members.map(member_from_stored).collect::<Result<Vec<_>, _>>() {
@@ -28,6 +28,6 @@ pub async fn discover<RT: AsyncRuntime>(directory: Directory, peers: Peers<RT>) 
                 Err(error) => tracing::warn!(node, %error, "a peer's list cannot be read"),
             }
         }
-        RT::sleep(ASK_EVERY).await;
+        RT::sleep(DISCOVERY_INTERVAL).await;
     }
 }

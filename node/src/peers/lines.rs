@@ -17,11 +17,11 @@ pub const SILENT_AFTER: Duration = Duration::from_secs(3);
 
 /// Without a watcher, link states are requested once in this many probe rounds. They add about 8
 /// bytes per node to the response.
-const ASKED_EVERY: u64 = 5;
+const ROUNDS_PER_REPORT: u64 = 5;
 
 /// Maximum age of a peer's link report. Covers two request cycles, even if every round waits for an
 /// unresponsive peer.
-const KEPT_FOR: Duration = Duration::from_secs(15);
+const REPORT_AGE_MAX: Duration = Duration::from_secs(15);
 
 /// The state of the link from one node to another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,7 +33,7 @@ pub enum Line {
 }
 
 /// A node's known links, keyed by remote node.
-pub type LinesFrom = BTreeMap<NodeId, Line>;
+pub type NodeLinks = BTreeMap<NodeId, Line>;
 
 /// This node's links and those reported by its peers. Clones share state.
 #[derive(Clone, Default)]
@@ -55,7 +55,7 @@ struct Peer {
     /// Age of the first unanswered probe.
     unanswered: Option<Age>,
     /// The peer's own links, and the age of that report.
-    reported: Option<(LinesFrom, Age)>,
+    reported: Option<(NodeLinks, Age)>,
     /// Age of the peer's last probe to this node.
     called: Option<Age>,
     /// Whether the cause of the current outage has been logged.
@@ -78,11 +78,11 @@ impl Peer {
 
     /// Returns the peer's link report and its age, unless the peer is unreachable or the report is
     /// stale.
-    fn report(&self) -> Option<(LinesFrom, Duration)> {
+    fn report(&self) -> Option<(NodeLinks, Duration)> {
         let (_, answered) = self.answer.as_ref()?;
         let (lines, since) = self.reported.as_ref()?;
         let age = since();
-        (answered() < SILENT_AFTER && age < KEPT_FOR).then(|| (lines.clone(), age))
+        (answered() < SILENT_AFTER && age < REPORT_AGE_MAX).then(|| (lines.clone(), age))
     }
 }
 
@@ -94,14 +94,14 @@ impl Lines {
     /// Requests link states in each of the next few rounds, on behalf of a watcher.
     pub(super) fn watch(&self) {
         let mut inner = self.inner();
-        inner.watched_until = inner.rounds + ASKED_EVERY;
+        inner.watched_until = inner.rounds + ROUNDS_PER_REPORT;
     }
 
     /// Starts a probe round. Returns whether it should request link states.
     pub(super) fn begin(&self) -> bool {
         let mut inner = self.inner();
         inner.rounds += 1;
-        inner.rounds % ASKED_EVERY == 1 || inner.rounds <= inner.watched_until
+        inner.rounds % ROUNDS_PER_REPORT == 1 || inner.rounds <= inner.watched_until
     }
 
     /// Records a probe sent to a peer.
@@ -115,7 +115,7 @@ impl Lines {
         node: NodeId,
         round_trip: Duration,
         since: Age,
-        lines: Option<LinesFrom>,
+        lines: Option<NodeLinks>,
     ) {
         let mut inner = self.inner();
         let peer = inner.peers.entry(node).or_default();
@@ -127,7 +127,7 @@ impl Lines {
     }
 
     /// Returns `true` once per outage of the link to `node`, so that the cause is logged only once.
-    pub(super) fn is_to_tell(&self, node: NodeId) -> bool {
+    pub(super) fn take_outage_notice(&self, node: NodeId) -> bool {
         let mut inner = self.inner();
         let peer = inner.peers.entry(node).or_default();
         let is_broken = peer.line() == Some(Line::Broken);
@@ -147,7 +147,7 @@ impl Lines {
     pub(super) fn unreached(&self, own: NodeId) -> BTreeSet<NodeId> {
         let inner = self.inner();
         let reports: Vec<_> = inner.peers.values().filter_map(Peer::report).collect();
-        let works = |(lines, _): &(LinesFrom, Duration), node: &NodeId| {
+        let works = |(lines, _): &(NodeLinks, Duration), node: &NodeId| {
             matches!(lines.get(node), Some(Line::Works(_)))
         };
         let calls = |peer: &Peer| peer.called.as_ref().is_some_and(|since| since() < SILENT_AFTER);
@@ -157,7 +157,7 @@ impl Lines {
         };
         let mut all: BTreeSet<_> =
             inner.peers.iter().filter(is_unreached).map(|(node, _)| *node).collect();
-        let is_broken = |(lines, _): &(LinesFrom, Duration)| lines.get(&own) == Some(&Line::Broken);
+        let is_broken = |(lines, _): &(NodeLinks, Duration)| lines.get(&own) == Some(&Line::Broken);
         if !reports.is_empty() && reports.iter().all(is_broken) {
             all.insert(own);
         }
@@ -170,13 +170,13 @@ impl Lines {
     }
 
     /// Returns this node's links.
-    pub(super) fn own(&self) -> LinesFrom {
+    pub(super) fn own(&self) -> NodeLinks {
         let inner = self.inner();
         inner.peers.iter().filter_map(|(node, peer)| Some((*node, peer.line()?))).collect()
     }
 
     /// Returns the links of each reachable peer, with the age of its report.
-    pub(super) fn reported(&self) -> BTreeMap<NodeId, (LinesFrom, Duration)> {
+    pub(super) fn reported(&self) -> BTreeMap<NodeId, (NodeLinks, Duration)> {
         let inner = self.inner();
         inner.peers.iter().filter_map(|(node, peer)| Some((*node, peer.report()?))).collect()
     }
@@ -212,16 +212,20 @@ mod tests {
         lines.asked(2, age(3_000));
         lines.asked(2, age(10));
         assert_eq!(line(), Some(Line::Broken), "the first open question counts");
-        assert_eq!([lines.is_to_tell(2), lines.is_to_tell(2)], [true, false], "once");
+        assert_eq!(
+            [lines.take_outage_notice(2), lines.take_outage_notice(2)],
+            [true, false],
+            "once"
+        );
         lines.retain(|_| false);
         assert_eq!(line(), None, "it is no member any more");
-        assert!(!lines.is_to_tell(2));
+        assert!(!lines.take_outage_notice(2));
     }
 
     #[test]
     fn link_report_expires_with_age_or_unreachable_peer() {
         let lines = Lines::default();
-        let of_peer = LinesFrom::from([(3, Line::Broken), (1, WORKS)]);
+        let of_peer = NodeLinks::from([(3, Line::Broken), (1, WORKS)]);
         lines.answered(2, ROUND_TRIP, age(900), Some(of_peer.clone()));
         let reported = BTreeMap::from([(2, (of_peer.clone(), Duration::from_millis(900)))]);
         assert_eq!(lines.reported(), reported);
@@ -243,14 +247,14 @@ mod tests {
         lines.called(2, age(3_000));
         assert_eq!(lines.unreached(1), BTreeSet::new(), "it is off, or cut off");
         lines.called(2, age(900));
-        lines.answered(2, ROUND_TRIP, age(10), Some(LinesFrom::from([(1, Line::Broken)])));
+        lines.answered(2, ROUND_TRIP, age(10), Some(NodeLinks::from([(1, Line::Broken)])));
         assert_eq!(lines.unreached(1), BTreeSet::from([1]), "all who answer say so of this node");
-        lines.answered(3, ROUND_TRIP, age(10), Some(LinesFrom::from([(1, WORKS)])));
+        lines.answered(3, ROUND_TRIP, age(10), Some(NodeLinks::from([(1, WORKS)])));
         assert_eq!(lines.unreached(1), BTreeSet::new());
         lines.asked(4, age(5_000));
         lines.called(4, age(900));
         assert_eq!(lines.unreached(1), BTreeSet::from([4]));
-        lines.answered(3, ROUND_TRIP, age(10), Some(LinesFrom::from([(1, WORKS), (4, WORKS)])));
+        lines.answered(3, ROUND_TRIP, age(10), Some(NodeLinks::from([(1, WORKS), (4, WORKS)])));
         assert_eq!(lines.unreached(1), BTreeSet::new(), "only the line from here is broken");
     }
 

@@ -23,18 +23,18 @@ const FROM: HeaderName = HeaderName::from_static("quorumcall-from");
 const FROM_INCARNATION: HeaderName = HeaderName::from_static("quorumcall-from-incarnation");
 const TO_INCARNATION: HeaderName = HeaderName::from_static("quorumcall-to-incarnation");
 /// The caller's boot number. `FROM_ADDRESS` carries its configured address.
-const FROM_START: HeaderName = HeaderName::from_static("quorumcall-from-start");
+const FROM_BOOT_NUMBER: HeaderName = HeaderName::from_static("quorumcall-from-start");
 const FROM_ADDRESS: HeaderName = HeaderName::from_static("quorumcall-from-address");
 
 /// Response header sent to a caller whose certificate is no longer accepted.
 ///
 /// The value is the responder's incarnation. After a recovery the same node belongs to a different
 /// cluster, and its statements about membership must be ignored.
-pub const DISMISSED: &str = "quorumcall-dismissed";
+pub const REMOVED_HEADER: &str = "quorumcall-dismissed";
 
 /// Additional response header, present if the responder holds the CA key, so that the removed
 /// node's copy is not needed.
-pub const AUTHORITY_KEPT: &str = "quorumcall-authority-kept";
+pub const CA_KEY_HELD_HEADER: &str = "quorumcall-authority-kept";
 
 pub type Headers = Vec<(HeaderName, HeaderValue)>;
 
@@ -47,8 +47,8 @@ pub(super) fn headers(directory: &Directory, to: &Member) -> Headers {
         (FROM_INCARNATION, hex(own.incarnation)),
         (TO_INCARNATION, hex(to.incarnation)),
     ];
-    if let Some(Process { start, address }) = &**process {
-        headers.push((FROM_START, HeaderValue::from(*start)));
+    if let Some(ProcessIdentity { start, address }) = &**process {
+        headers.push((FROM_BOOT_NUMBER, HeaderValue::from(*start)));
         // Omit an address that is not a valid header value.
         headers.extend(HeaderValue::from_str(address).ok().map(|address| (FROM_ADDRESS, address)));
     }
@@ -56,8 +56,8 @@ pub(super) fn headers(directory: &Directory, to: &Member) -> Headers {
 }
 
 /// Returns the caller's boot number, or `None` if it runs an older release.
-fn start_of(metadata: &MetadataMap) -> Option<u64> {
-    metadata.get(FROM_START.as_str())?.to_str().ok()?.parse().ok()
+fn caller_boot_number(metadata: &MetadataMap) -> Option<u64> {
+    metadata.get(FROM_BOOT_NUMBER.as_str())?.to_str().ok()?.parse().ok()
 }
 
 fn hex(number: u128) -> HeaderValue {
@@ -69,15 +69,15 @@ fn hex(number: u128) -> HeaderValue {
 #[derive(Clone, Debug)]
 pub struct Directory {
     own: Arc<DiskIdentity>,
-    process: Arc<Option<Process>>,
+    process: Arc<Option<ProcessIdentity>>,
     copies: Copies,
-    known: Arc<RwLock<Known>>,
+    known: Arc<RwLock<KnownMembers>>,
     stranger: Arc<Notify>,
 }
 
 /// Identifies this node's current process to its peers.
 #[derive(Debug)]
-struct Process {
+struct ProcessIdentity {
     /// The boot number.
     start: u64,
     /// The configured address.
@@ -86,7 +86,7 @@ struct Process {
 
 /// The known members, by source.
 #[derive(Debug)]
-struct Known {
+struct KnownMembers {
     /// Members in the Raft membership.
     members: BTreeMap<NodeId, Member>,
     /// Members learnt from a peer and not yet in the local Raft membership. This node's log may be
@@ -97,7 +97,7 @@ struct Known {
 impl Directory {
     /// Creates a directory from the bootstrap members, or from those learnt when joining.
     pub fn new(own: DiskIdentity, members: BTreeMap<NodeId, Member>) -> Self {
-        let known = Known { members, introduced: BTreeMap::new() };
+        let known = KnownMembers { members, introduced: BTreeMap::new() };
         Self {
             own: Arc::new(own),
             process: Arc::default(),
@@ -110,7 +110,7 @@ impl Directory {
     /// Sets the boot number and address that are sent to peers, so that they can detect a cloned
     /// disk.
     pub fn started(self, start: u64, address: String) -> Self {
-        Self { process: Arc::new(Some(Process { start, address })), ..self }
+        Self { process: Arc::new(Some(ProcessIdentity { start, address })), ..self }
     }
 
     /// Returns the boot number, or 0 if none is set.
@@ -131,7 +131,7 @@ impl Directory {
     /// Records a periodic call from a member that has already been authorised.
     pub fn note_call(&self, node: NodeId, metadata: &MetadataMap) {
         let address = metadata.get(FROM_ADDRESS.as_str()).and_then(|address| address.to_str().ok());
-        if let (Some(start), Some(address)) = (start_of(metadata), address) {
+        if let (Some(start), Some(address)) = (caller_boot_number(metadata), address) {
             self.copies.called(node, start, address);
         }
     }
@@ -142,8 +142,8 @@ impl Directory {
     /// # Errors
     ///
     /// Returns `PermissionDenied` if the caller is the clone.
-    pub fn check_home(&self, node: NodeId, metadata: &MetadataMap) -> Result<(), Status> {
-        if start_of(metadata).is_some_and(|start| self.copies.is_stray(node, start)) {
+    pub fn check_not_clone(&self, node: NodeId, metadata: &MetadataMap) -> Result<(), Status> {
+        if caller_boot_number(metadata).is_some_and(|start| self.copies.is_clone(node, start)) {
             return Err(Status::permission_denied(format!(
                 "the disk of node {node} runs twice, and this is not the one at the member's \
                  address: stop it, and delete its folder"
@@ -165,7 +165,7 @@ impl Directory {
             return;
         }
         let before = std::mem::replace(&mut known.members, members);
-        let Known { members, introduced } = &mut *known;
+        let KnownMembers { members, introduced } = &mut *known;
         match members.contains_key(&self.own.node) {
             // Absent members may have left. Newer ones will be rediscovered.
             true => introduced.clear(),
@@ -177,13 +177,13 @@ impl Directory {
     /// Adds members learnt from a peer.
     pub fn introduce(&self, members: BTreeMap<NodeId, Member>) {
         let mut known = self.known.write().unwrap_or_else(PoisonError::into_inner);
-        let Known { members: own, introduced } = &mut *known;
+        let KnownMembers { members: own, introduced } = &mut *known;
         let new = members.into_iter().filter(|(node, _)| !own.contains_key(node));
         introduced.extend(new);
     }
 
     /// Waits until an unknown node calls.
-    pub async fn stranger_called(&self) {
+    pub async fn wait_for_unknown_caller(&self) {
         self.stranger.notified().await;
     }
 

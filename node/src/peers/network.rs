@@ -29,10 +29,10 @@ use super::acknowledged::Acknowledged;
 use super::commits::with_entries;
 use super::convert;
 use super::members::{Directory, headers};
-use super::pace::{Flight, Pace};
+use super::pace::{InFlightAppends, Pace};
 use super::part::Part;
 use super::search::Search;
-use super::starts::Starts;
+use super::starts::BootTracker;
 use crate::drill::Fence;
 use crate::identity::{self, ClusterId, Credentials};
 use crate::log_time::LogClock;
@@ -96,7 +96,7 @@ struct Channels<RT: AsyncRuntime> {
     /// Remembers the end of the peer's log from its vote response.
     search: Search,
     /// Detects responses that predate the peer's latest restart.
-    starts: Starts,
+    starts: BootTracker,
     acknowledged: Acknowledged,
 }
 
@@ -197,7 +197,7 @@ impl<RT: AsyncRuntime> Peers<RT> {
     }
 
     /// Closes the connections to former members.
-    pub fn forget_strangers(&self) {
+    pub fn disconnect_former_members(&self) {
         let mut channels = self.shared.channels.lock().unwrap_or_else(PoisonError::into_inner);
         channels.retain(|node, _| self.shared.directory.get(*node).is_some());
     }
@@ -207,8 +207,8 @@ impl<RT: AsyncRuntime> Peers<RT> {
     ///
     /// This avoids dialling after a leader change. At an 80 ms round trip, it saves 250 ms twice
     /// per failover.
-    pub fn keep_ready(&self, node: NodeId, member: &Member) {
-        self.channels(node, member).log.connect_ahead();
+    pub fn keep_connected(&self, node: NodeId, member: &Member) {
+        self.channels(node, member).log.preconnect();
     }
 
     /// Returns a client for small, latency-sensitive requests to a peer.
@@ -227,7 +227,7 @@ impl<RT: AsyncRuntime> Peers<RT> {
     }
 
     /// Records a probe response: the peer's boot number, and a committed entry that it held.
-    pub(super) fn note_probe(
+    pub(super) fn record_probe(
         &self,
         node: NodeId,
         member: &Member,
@@ -235,8 +235,8 @@ impl<RT: AsyncRuntime> Peers<RT> {
         had: Option<LogId>,
     ) {
         let Channels { starts, acknowledged, .. } = self.channels(node, member);
-        starts.probed(start);
-        acknowledged.has_committed(had);
+        starts.on_probe_response(start);
+        acknowledged.record_committed(had);
     }
 
     /// Returns a client for forwarding commands to a peer. Commands share the log connection, since
@@ -322,7 +322,7 @@ pub struct PeerClient<RT: AsyncRuntime> {
 impl<RT: AsyncRuntime> PeerClient<RT> {
     /// Switches to the peer's new address if it has moved. openraft keeps a stream's client for as
     /// long as the peer is a member, whereas votes and snapshots get a new client each time.
-    fn follow(&mut self) {
+    fn refresh_address(&mut self) {
         let known = self.peers.shared.directory.get(self.node);
         let is_same = |known: &Member| known.incarnation == self.member.incarnation;
         if let Some(known) = known.filter(is_same)
@@ -336,16 +336,16 @@ impl<RT: AsyncRuntime> PeerClient<RT> {
 
 /// Converts a failed call to a Raft error. Raft does not need to know whether the peer received the
 /// request.
-fn failed<RT: AsyncRuntime>(status: &tonic::Status) -> RPCError<Types<RT>> {
+fn rpc_error<RT: AsyncRuntime>(status: &tonic::Status) -> RPCError<Types<RT>> {
     RPCError::Network(NetworkError::from_string(status.message()))
 }
 
 /// Returns the error for a response that predates the peer's latest restart and may be stale.
-fn started_again<RT: AsyncRuntime>() -> RPCError<Types<RT>> {
+fn peer_restarted_error<RT: AsyncRuntime>() -> RPCError<Types<RT>> {
     RPCError::Network(NetworkError::from_string("the peer has started again"))
 }
 
-fn too_late<RT: AsyncRuntime>(what: &str, timeout: Duration) -> RPCError<Types<RT>> {
+fn timeout_error<RT: AsyncRuntime>(what: &str, timeout: Duration) -> RPCError<Types<RT>> {
     RPCError::Unreachable(Unreachable::from_string(format!("no answer to {what} in {timeout:?}")))
 }
 
@@ -386,7 +386,8 @@ async fn send_snapshot<RT: AsyncRuntime>(
     }
 }
 
-type Appended<'s, RT> = BoxStream<'s, Result<StreamAppendResult<Types<RT>>, RPCError<Types<RT>>>>;
+type AppendResponseStream<'s, RT> =
+    BoxStream<'s, Result<StreamAppendResult<Types<RT>>, RPCError<Types<RT>>>>;
 
 impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
     type SnapshotData = Snapshot;
@@ -417,12 +418,12 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
         &'s mut self,
         input: S,
         option: RPCOption,
-    ) -> BoxFuture<'s, Result<Appended<'s, RT>, RPCError<Types<RT>>>>
+    ) -> BoxFuture<'s, Result<AppendResponseStream<'s, RT>, RPCError<Types<RT>>>>
     where
         S: Stream<Item = AppendEntriesRequest<Types<RT>>> + OptionalSend + Unpin + 'static,
     {
         Box::pin(async move {
-            self.follow();
+            self.refresh_address();
             // openraft's stream must not be polled after it ends.
             let mut input = input.fuse();
             let Some(first) = input.next().await else { return Ok(stream::empty().boxed()) };
@@ -433,7 +434,7 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
             }
             let (leader, acknowledged) = (first.vote.leader_id, self.channels.acknowledged.clone());
             let requests = stream::iter([first]).chain(input);
-            let flight = Flight::new(self.channels.pace.clone());
+            let flight = InFlightAppends::new(self.channels.pace.clone());
             let (clock, lease) = (self.clock.clone(), self.lease);
             let to_wire = move |request: AppendEntriesRequest<Types<RT>>| {
                 convert::append_to_wire::<RT>(request, clock.has_quorum_within(lease))
@@ -441,7 +442,7 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
             let opened = match self.stream {
                 Lane::Log => {
                     let requests = Box::pin(with_entries(requests));
-                    let requests = in_pieces(requests, flight.clone());
+                    let requests = split_paced(requests, flight.clone());
                     let mut call = tonic::Request::new(requests.map(to_wire));
                     if let Some(reminder) = acknowledged.reminder(leader) {
                         reminder.write(call.metadata_mut());
@@ -460,7 +461,7 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
                             }
                             opened
                         }
-                        Err(_) => return Err(too_late("a heartbeat", timeout)),
+                        Err(_) => return Err(timeout_error("a heartbeat", timeout)),
                     }
                 }
             };
@@ -468,23 +469,23 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
                 Ok(responses) => responses,
                 Err(status) => {
                     RT::sleep(APPEND_BACK_OFF).await;
-                    return Err(failed(&status));
+                    return Err(rpc_error(&status));
                 }
             };
             let starts = self.channels.starts.clone();
             let answering = starts.note::<RT>(responses.metadata()).await;
             let answers = responses.into_inner().map(move |response| match response {
-                Ok(_) if !starts.is_last(answering) => Err(started_again()),
+                Ok(_) if !starts.is_last(answering) => Err(peer_restarted_error()),
                 Ok(response) => {
                     flight.answered();
-                    let answer =
-                        convert::appended_from_wire(response).map_err(|error| malformed(&error))?;
+                    let answer = convert::append_response_from_wire(response)
+                        .map_err(|error| malformed(&error))?;
                     if let Ok(Some(entry)) = answer {
                         acknowledged.matches(leader, entry);
                     }
                     Ok(answer)
                 }
-                Err(status) => Err(failed(&status)),
+                Err(status) => Err(rpc_error(&status)),
             });
             Ok(Box::pin(answers) as BoxStream<'s, _>)
         })
@@ -500,8 +501,8 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
         self.channels.search.begin(request.vote.leader_id);
         let call = peer.vote(convert::vote_request_to_wire(request.clone()));
         let response = RT::timeout(timeout, call).await;
-        let response = response.map_err(|_| too_late("a vote", timeout))?;
-        let response = response.map_err(|status| failed(&status))?.into_inner();
+        let response = response.map_err(|_| timeout_error("a vote", timeout))?;
+        let response = response.map_err(|status| rpc_error(&status))?.into_inner();
         let response =
             convert::vote_response_from_wire(response).map_err(|error| malformed(&error))?;
         let has_followed = |leader| self.state.has_followed(leader);
@@ -518,8 +519,8 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
         let mut peer = grpc(self.channels.urgent.clone());
         let call = peer.pre_vote(convert::vote_request_to_wire(request));
         let response = RT::timeout(timeout, call).await;
-        let response = response.map_err(|_| too_late("a pre-vote", timeout))?;
-        let response = response.map_err(|status| failed(&status))?.into_inner();
+        let response = response.map_err(|_| timeout_error("a pre-vote", timeout))?;
+        let response = response.map_err(|status| rpc_error(&status))?.into_inner();
         convert::vote_response_from_wire(response).map_err(|error| malformed(&error))
     }
 
@@ -540,12 +541,14 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
                 let starts = &self.channels.starts;
                 let answering = starts.note::<RT>(response.metadata()).await;
                 if !starts.is_last(answering) {
-                    return Err(started_again::<RT>().into());
+                    return Err(peer_restarted_error::<RT>().into());
                 }
                 response.into_inner()
             }
-            Select2::Second(Ok(Err(status))) => return Err(failed::<RT>(&status).into()),
-            Select2::Second(Err(_)) => return Err(too_late::<RT>("a snapshot", timeout).into()),
+            Select2::Second(Ok(Err(status))) => return Err(rpc_error::<RT>(&status).into()),
+            Select2::Second(Err(_)) => {
+                return Err(timeout_error::<RT>("a snapshot", timeout).into());
+            }
         };
         let follows = response.vote.map(vote_from_stored).ok_or_else(|| {
             let error = NetworkError::from_string("the answer to a snapshot names no vote");
@@ -563,17 +566,17 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
         let mut peer = grpc(self.channels.urgent.clone());
         let call = peer.transfer_leader(convert::transfer_to_wire(request.clone()));
         let response = RT::timeout(timeout, call).await;
-        let response = response.map_err(|_| too_late("a transfer of leadership", timeout))?;
-        let response = response.map_err(|status| failed(&status))?.into_inner();
-        Ok(convert::transferred_from_wire(&request, response))
+        let response = response.map_err(|_| timeout_error("a transfer of leadership", timeout))?;
+        let response = response.map_err(|status| rpc_error(&status))?.into_inner();
+        Ok(convert::transfer_response_from_wire(&request, response))
     }
 }
 
 /// Splits requests into pieces paced to the link. Each piece is acknowledged, which shows that the
 /// connection is alive.
-fn in_pieces<RT: AsyncRuntime>(
+fn split_paced<RT: AsyncRuntime>(
     requests: impl Stream<Item = AppendEntriesRequest<Types<RT>>> + Unpin,
-    flight: Flight<RT>,
+    flight: InFlightAppends<RT>,
 ) -> impl Stream<Item = AppendEntriesRequest<Types<RT>>> {
     stream::unfold((requests, None), move |(mut requests, rest)| {
         let flight = flight.clone();
@@ -582,7 +585,7 @@ fn in_pieces<RT: AsyncRuntime>(
                 Some(rest) => rest,
                 None => requests.next().await?,
             };
-            let (piece, rest) = flight.depart(request).await;
+            let (piece, rest) = flight.next_piece(request).await;
             Some((piece, (requests, rest)))
         }
     })

@@ -21,7 +21,7 @@ use crate::raft::{Entry, Payload, Types};
 /// profile.
 const WINDOW_BYTES_MIN: usize = 2 << 10;
 /// Initial window for an unmeasured link.
-const WINDOW_BYTES_FIRST: usize = 16 << 10;
+const WINDOW_BYTES_INITIAL: usize = 16 << 10;
 /// Maximum window, as limited by HTTP/2.
 const WINDOW_BYTES_MAX: usize = 8 << 20;
 /// Maximum message size in bytes.
@@ -56,7 +56,7 @@ impl<RT: AsyncRuntime> Clone for Pace<RT> {
 impl<RT: AsyncRuntime> Pace<RT> {
     /// Creates a pacer for a peer with the given heartbeat interval.
     pub fn new(interval: Duration) -> Self {
-        let (window, threshold) = (WINDOW_BYTES_FIRST, WINDOW_BYTES_MAX);
+        let (window, threshold) = (WINDOW_BYTES_INITIAL, WINDOW_BYTES_MAX);
         let inner = Inner { window, threshold, is_full: false, narrowed: None };
         Self { inner: Arc::new(Mutex::new(inner)), changed: Arc::default(), interval }
     }
@@ -129,19 +129,19 @@ impl<RT: AsyncRuntime> Drop for Asked<RT> {
 }
 
 /// The requests in flight on one append stream. Clones share state.
-pub(super) struct Flight<RT: AsyncRuntime> {
+pub(super) struct InFlightAppends<RT: AsyncRuntime> {
     pace: Pace<RT>,
     /// Size of each unacknowledged request, in bytes.
     requests: Arc<Mutex<VecDeque<usize>>>,
 }
 
-impl<RT: AsyncRuntime> Clone for Flight<RT> {
+impl<RT: AsyncRuntime> Clone for InFlightAppends<RT> {
     fn clone(&self) -> Self {
         Self { pace: self.pace.clone(), requests: self.requests.clone() }
     }
 }
 
-impl<RT: AsyncRuntime> Flight<RT> {
+impl<RT: AsyncRuntime> InFlightAppends<RT> {
     pub fn new(pace: Pace<RT>) -> Self {
         Self { pace, requests: Arc::default() }
     }
@@ -158,7 +158,7 @@ impl<RT: AsyncRuntime> Flight<RT> {
 
     /// Waits until the first piece of `request` may be sent, and returns it with the remainder.
     /// Uncommitted entries are never delayed, because clients are waiting for them.
-    pub async fn depart(
+    pub async fn next_piece(
         &self,
         mut request: AppendEntriesRequest<Types<RT>>,
     ) -> (AppendEntriesRequest<Types<RT>>, Option<AppendEntriesRequest<Types<RT>>>) {
@@ -180,13 +180,13 @@ impl<RT: AsyncRuntime> Flight<RT> {
             leader_commit: request.leader_commit,
         });
         if is_old {
-            self.room_for(bytes).await;
+            self.wait_for_window(bytes).await;
         }
         self.requests().push_back(bytes);
         (request, rest)
     }
 
-    async fn room_for(&self, bytes: usize) {
+    async fn wait_for_window(&self, bytes: usize) {
         loop {
             let changed = self.pace.changed.notified();
             let under_way: usize = self.requests().iter().sum();
@@ -204,8 +204,8 @@ impl<RT: AsyncRuntime> Flight<RT> {
 
 /// Returns the approximate wire size of an entry.
 pub(super) fn entry_bytes(entry: &Entry) -> usize {
-    const AROUND: usize = 32;
-    AROUND
+    const ENTRY_OVERHEAD_BYTES: usize = 32;
+    ENTRY_OVERHEAD_BYTES
         + match &entry.payload {
             Payload::Normal(entry) => entry.0.len(),
             Payload::Blank | Payload::Membership(_) => 0,

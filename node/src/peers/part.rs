@@ -5,8 +5,8 @@
 
 use tonic::metadata::{MetadataMap, MetadataValue};
 
-const CHECKSUM: &str = "quorumcall-snapshot";
-const FROM: &str = "quorumcall-snapshot-from";
+const CHECKSUM_HEADER: &str = "quorumcall-snapshot";
+const OFFSET_HEADER: &str = "quorumcall-snapshot-from";
 
 /// The suffix of a snapshot file, starting at a byte offset.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -22,15 +22,16 @@ impl Part {
     pub fn write(self, headers: &mut MetadataMap) {
         // Hex digits are always a valid header value.
         if let Ok(checksum) = MetadataValue::try_from(format!("{:032x}", self.checksum)) {
-            headers.insert(CHECKSUM, checksum);
-            headers.insert(FROM, MetadataValue::from(self.from));
+            headers.insert(CHECKSUM_HEADER, checksum);
+            headers.insert(OFFSET_HEADER, MetadataValue::from(self.from));
         }
     }
 
     /// Reads the part from headers. Returns `None` if they are absent or malformed.
     pub fn read(headers: &MetadataMap) -> Option<Self> {
-        let checksum = u128::from_str_radix(headers.get(CHECKSUM)?.to_str().ok()?, 16).ok()?;
-        let from = headers.get(FROM)?.to_str().ok()?.parse().ok()?;
+        let checksum =
+            u128::from_str_radix(headers.get(CHECKSUM_HEADER)?.to_str().ok()?, 16).ok()?;
+        let from = headers.get(OFFSET_HEADER)?.to_str().ok()?.parse().ok()?;
         Some(Self { checksum, from })
     }
 }

@@ -13,11 +13,11 @@ use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::peer::v1::{ProbeRequest, ProbeResponse};
 use proto::stored::v1 as stored;
 
-use super::convert::{lines_from_wire, ranges_from_wire};
-use super::lines::{Lines, LinesFrom};
-use super::members::{AUTHORITY_KEPT, DISMISSED, Directory};
+use super::convert::{links_from_wire, ranges_from_wire};
+use super::lines::{Lines, NodeLinks};
+use super::members::{CA_KEY_HELD_HEADER, Directory, REMOVED_HEADER};
 use super::network::Peers;
-use super::starts::start_in;
+use super::starts::boot_number_in;
 use super::vitals::Vitals;
 use crate::raft::stored::log_id_from_stored;
 use crate::raft::{LogId, NodeId};
@@ -51,7 +51,7 @@ pub struct MergeStatus {
 }
 
 /// Maximum stored length of a version string, in bytes.
-const PROGRAM_BYTES_MAX: usize = 64;
+const VERSION_BYTES_MAX: usize = 64;
 
 /// The software that a node runs.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -70,7 +70,7 @@ impl Program {
 
     fn of(answer: &ProbeResponse) -> Self {
         let is_proper = |c: &char| c.is_ascii_graphic();
-        let version = answer.program.chars().filter(is_proper).take(PROGRAM_BYTES_MAX).collect();
+        let version = answer.program.chars().filter(is_proper).take(VERSION_BYTES_MAX).collect();
         // A release that reports no feature level supports only level 1.
         Self { rules: answer.rules.unwrap_or(1), version }
     }
@@ -96,7 +96,7 @@ struct Heard {
 
 /// The entries that a member is known to have held.
 #[derive(Clone, Copy, Debug, Default)]
-struct Had {
+struct HeldEntries {
     /// The last applied entry as of the previous response, at least a second ago. The lag is needed
     /// because a committed entry may be applied before it reaches the member's own disk.
     durable: Option<LogId>,
@@ -106,14 +106,14 @@ struct Had {
 
 /// The latest probe results for all peers. Clones share state.
 #[derive(Clone, Default)]
-pub struct Neighbours {
+pub struct PeerProbes {
     readings: Arc<Mutex<BTreeMap<NodeId, Reading>>>,
     /// Each member's latest response, with its age.
     heard: Arc<Mutex<BTreeMap<NodeId, Heard>>>,
     /// Retained across a missed probe, because the hash comparison needs every vote.
     checkpoints: Arc<Mutex<BTreeMap<NodeId, (u64, u128)>>>,
     /// The entries that each member has held, for disk rollback detection.
-    had: Arc<Mutex<BTreeMap<NodeId, Had>>>,
+    had: Arc<Mutex<BTreeMap<NodeId, HeldEntries>>>,
     /// The addresses at which this node's disk is running, if peers report it as cloned.
     runs_at: Arc<Mutex<Vec<String>>>,
     lines: Lines,
@@ -122,8 +122,8 @@ pub struct Neighbours {
 }
 
 /// Returns whether `status` is a removal notice from a member with this incarnation.
-fn is_dismissal(status: &tonic::Status, incarnation: u128) -> bool {
-    let whose = status.metadata().get(DISMISSED).and_then(|whose| whose.to_str().ok());
+fn is_removal_notice(status: &tonic::Status, incarnation: u128) -> bool {
+    let whose = status.metadata().get(REMOVED_HEADER).and_then(|whose| whose.to_str().ok());
     whose.and_then(|whose| u128::from_str_radix(whose, 16).ok()) == Some(incarnation)
 }
 
@@ -131,7 +131,7 @@ fn is_dismissal(status: &tonic::Status, incarnation: u128) -> bool {
 /// leader.
 pub const CLOCK_ERROR_MAX_MS: i64 = 500;
 
-impl Neighbours {
+impl PeerProbes {
     pub fn readings(&self) -> BTreeMap<NodeId, Reading> {
         self.readings.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
@@ -151,7 +151,7 @@ impl Neighbours {
     }
 
     /// Returns the log ranges whose records each member cannot supply, as last reported.
-    pub fn lacking_records(&self) -> BTreeMap<NodeId, Vec<RangeInclusive<u64>>> {
+    pub fn missing_record_ranges(&self) -> BTreeMap<NodeId, Vec<RangeInclusive<u64>>> {
         let heard = self.heard.lock().unwrap_or_else(PoisonError::into_inner);
         heard.iter().map(|(node, heard)| (*node, heard.lacking.clone())).collect()
     }
@@ -170,12 +170,12 @@ impl Neighbours {
     }
 
     /// Returns the links from this node to its peers.
-    pub fn lines(&self) -> LinesFrom {
+    pub fn lines(&self) -> NodeLinks {
         self.lines.own()
     }
 
     /// Returns the links of each reachable peer, with the age of its report.
-    pub fn lines_of_peers(&self) -> BTreeMap<NodeId, (LinesFrom, Duration)> {
+    pub fn peer_links(&self) -> BTreeMap<NodeId, (NodeLinks, Duration)> {
         self.lines.reported()
     }
 
@@ -192,7 +192,7 @@ impl Neighbours {
     }
 
     /// Requests peers' link states every second for the next few seconds, on behalf of a watcher.
-    pub fn watch_lines(&self) {
+    pub fn watch_links(&self) {
         self.lines.watch();
     }
 
@@ -207,7 +207,7 @@ impl Neighbours {
     ) {
         let lines = self.lines.begin();
         let questions = directory.others().into_iter().map(|(node, member)| {
-            peers.keep_ready(node, &member);
+            peers.keep_connected(node, &member);
             let mut peer = peers.urgent(node, &member);
             let pace = peers.pace(node, &member);
             let (wall, this) = (wall.clone(), self);
@@ -222,33 +222,33 @@ impl Neighbours {
                 let answer = answer.ok()?;
                 waits.answered();
                 if let Err(status) = &answer
-                    && is_dismissal(status, member.incarnation)
+                    && is_removal_notice(status, member.incarnation)
                 {
                     this.removed.store(true, Ordering::Relaxed);
-                    if status.metadata().contains_key(AUTHORITY_KEPT) {
+                    if status.metadata().contains_key(CA_KEY_HELD_HEADER) {
                         this.authority_is_kept.store(true, Ordering::Relaxed);
                     }
                 }
                 if let Err(status) = &answer
-                    && this.lines.is_to_tell(node)
+                    && this.lines.take_outage_notice(node)
                 {
                     let (address, why) = (&member.address, status.message());
                     tracing::warn!(node, address, why, "this peer does not answer");
                 }
                 let answer = answer.ok()?;
-                let start = start_in(answer.metadata());
+                let start = boot_number_in(answer.metadata());
                 if let Some(start) = start {
                     directory.copies().answered(node, start);
                 }
                 let answer = answer.into_inner();
                 let age = age_of::<RT>(asked + round_trip);
-                let of_peer = lines.then(|| lines_from_wire(&answer.lines));
+                let of_peer = lines.then(|| links_from_wire(&answer.lines));
                 this.lines.answered(node, round_trip, age.clone(), of_peer);
                 let reading = reading(&answer, wall_ms, round_trip, applied);
                 let program = Program::of(&answer);
                 let lacking = ranges_from_wire(&answer.records_lacking);
-                this.note_applied(node, answer.applied_id);
-                peers.note_probe(node, &member, start, this.has_had(node));
+                this.record_applied(node, answer.applied_id);
+                peers.record_probe(node, &member, start, this.has_had(node));
                 let until = answer.merged_until_ms.map(LogTime);
                 let merge = MergeStatus { until, has_island: answer.has_unmerged_island };
                 let heard = Heard { reading, program, lacking, merge, age };
@@ -279,20 +279,20 @@ impl Neighbours {
         *self.readings.lock().unwrap_or_else(PoisonError::into_inner) = readings;
     }
 
-    fn had(&self) -> MutexGuard<'_, BTreeMap<NodeId, Had>> {
+    fn had(&self) -> MutexGuard<'_, BTreeMap<NodeId, HeldEntries>> {
         self.had.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Records a peer's last applied entry.
-    fn note_applied(&self, node: NodeId, applied: Option<stored::LogId>) {
+    fn record_applied(&self, node: NodeId, applied: Option<stored::LogId>) {
         let mut had = self.had();
-        let Had { durable, applied: before } = had.entry(node).or_default();
+        let HeldEntries { durable, applied: before } = had.entry(node).or_default();
         *durable = (*durable).max(*before);
         *before = applied.map(log_id_from_stored);
     }
 
     /// Returns the addresses at which this node's disk is running, if peers report it as cloned.
-    pub(crate) fn own_disk_runs_at(&self) -> Option<[String; 2]> {
+    pub(crate) fn clone_addresses(&self) -> Option<[String; 2]> {
         let at = self.runs_at.lock().unwrap_or_else(PoisonError::into_inner);
         at.clone().try_into().ok()
     }
@@ -304,12 +304,12 @@ impl Neighbours {
 
     /// Returns whether a peer has reported that this node was removed. Peers are authenticated by
     /// certificate, so only members can report this.
-    pub fn say_removed(&self) -> bool {
+    pub fn is_reported_removed(&self) -> bool {
         self.removed.load(Ordering::Relaxed)
     }
 
     /// Returns whether another node holds the CA key, as far as a removed node can tell.
-    pub fn say_authority_is_kept(&self) -> bool {
+    pub fn has_ca_key_holder(&self) -> bool {
         self.authority_is_kept.load(Ordering::Relaxed)
             || self.heard().values().any(|(reading, _)| reading.keeps_authority)
     }
@@ -321,7 +321,7 @@ impl Neighbours {
 
     /// Returns whether a quorum of `voters` has roughly the same wall time as this node, `own`.
     /// Learners are ignored, so that skewed or absent learners cannot affect the result.
-    pub fn majority_agrees(&self, own: NodeId, voters: &[NodeId]) -> bool {
+    pub fn has_clock_quorum(&self, own: NodeId, voters: &[NodeId]) -> bool {
         let readings = self.readings();
         let is_near = |reading: &Reading| reading.clock_offset_ms.abs() <= CLOCK_ERROR_MAX_MS;
         let agrees = |node: &&NodeId| **node == own || readings.get(node).is_some_and(is_near);
@@ -329,7 +329,7 @@ impl Neighbours {
     }
 
     /// Returns the readings of peers whose clocks are within tolerance.
-    pub fn with_right_clocks(&self) -> BTreeMap<NodeId, Reading> {
+    pub fn accurate_readings(&self) -> BTreeMap<NodeId, Reading> {
         // Offsets are relative to this node's clock, which may itself be skewed.
         let median = self.clock_error_ms().map_or(0, |error| -error);
         let mut readings = self.readings();
@@ -340,8 +340,8 @@ impl Neighbours {
     }
 
     /// Returns the node in `among` with the highest applied index whose clock is within tolerance.
-    pub fn furthest(&self, among: &[NodeId]) -> Option<NodeId> {
-        let fit = self.with_right_clocks().into_iter().filter(|(node, _)| among.contains(node));
+    pub fn most_up_to_date(&self, among: &[NodeId]) -> Option<NodeId> {
+        let fit = self.accurate_readings().into_iter().filter(|(node, _)| among.contains(node));
         fit.max_by_key(|(_, reading)| reading.applied).map(|(node, _)| node)
     }
 
@@ -384,9 +384,9 @@ fn reading(answer: &ProbeResponse, asked_ms: u64, round_trip: Duration, applied:
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::seams::Room;
+    use crate::seams::DiskSpace;
 
-    fn neighbours(offsets: &[i64]) -> Neighbours {
+    fn neighbours(offsets: &[i64]) -> PeerProbes {
         let reading = |(node, offset): (u64, &i64)| {
             let round_trip = Duration::ZERO;
             let reading = Reading {
@@ -400,7 +400,7 @@ mod tests {
             (node, reading)
         };
         let readings = (2..).zip(offsets).map(reading).collect();
-        Neighbours { readings: Arc::new(Mutex::new(readings)), ..Neighbours::default() }
+        PeerProbes { readings: Arc::new(Mutex::new(readings)), ..PeerProbes::default() }
     }
 
     #[test]
@@ -412,23 +412,23 @@ mod tests {
 
     #[test]
     fn leadership_is_not_given_to_skewed_clock() {
-        assert_eq!(neighbours(&[-900, -901]).furthest(&[2, 3]), Some(3));
-        assert_eq!(neighbours(&[0, 900]).furthest(&[2, 3]), Some(2));
-        assert_eq!(neighbours(&[0, 0]).furthest(&[2]), Some(2));
-        assert_eq!(neighbours(&[]).furthest(&[2, 3]), None);
+        assert_eq!(neighbours(&[-900, -901]).most_up_to_date(&[2, 3]), Some(3));
+        assert_eq!(neighbours(&[0, 900]).most_up_to_date(&[2, 3]), Some(2));
+        assert_eq!(neighbours(&[0, 0]).most_up_to_date(&[2]), Some(2));
+        assert_eq!(neighbours(&[]).most_up_to_date(&[2, 3]), None);
     }
 
     #[test]
     fn only_voters_count_for_clock_agreement() {
         // Node 1 probes. Nodes 2 and 3 agree with its clock, and nodes 4 to 6 do not.
         let neighbours = neighbours(&[0, -20, 900, 900, 900]);
-        assert!(neighbours.majority_agrees(1, &[1, 2, 3]), "three learners are wrong");
-        assert!(!neighbours.majority_agrees(1, &[1, 4, 5]), "two learners are right");
-        assert!(!neighbours.majority_agrees(1, &[1, 2, 4, 5]), "half is no majority");
-        assert!(neighbours.majority_agrees(1, &[1]), "whoever votes alone");
-        assert!(neighbours.majority_agrees(1, &[2, 3, 4]), "it is no voter itself");
-        assert!(!neighbours.majority_agrees(1, &[1, 8, 9]), "voters that do not answer");
-        assert!(!neighbours.majority_agrees(1, &[]), "nobody is known to vote");
+        assert!(neighbours.has_clock_quorum(1, &[1, 2, 3]), "three learners are wrong");
+        assert!(!neighbours.has_clock_quorum(1, &[1, 4, 5]), "two learners are right");
+        assert!(!neighbours.has_clock_quorum(1, &[1, 2, 4, 5]), "half is no majority");
+        assert!(neighbours.has_clock_quorum(1, &[1]), "whoever votes alone");
+        assert!(neighbours.has_clock_quorum(1, &[2, 3, 4]), "it is no voter itself");
+        assert!(!neighbours.has_clock_quorum(1, &[1, 8, 9]), "voters that do not answer");
+        assert!(!neighbours.has_clock_quorum(1, &[]), "nobody is known to vote");
     }
 
     #[test]
@@ -454,7 +454,7 @@ mod tests {
             reading(&answer, 0, Duration::ZERO, 0).vitals.disk
         };
         assert_eq!(vitals(0, 0), None);
-        assert_eq!(vitals(0, 100), Some(Room { free: 0, size: 100 }));
+        assert_eq!(vitals(0, 100), Some(DiskSpace { free: 0, size: 100 }));
     }
 
     #[test]
@@ -464,17 +464,17 @@ mod tests {
         let program = format!("1.2.3\u{1b}[2J {}", "x".repeat(100));
         let answer = ProbeResponse { rules: Some(7), program, ..ProbeResponse::default() };
         let Program { rules, version } = Program::of(&answer);
-        assert_eq!((rules, version.len(), &version[..9]), (7, PROGRAM_BYTES_MAX, "1.2.3[2Jx"));
+        assert_eq!((rules, version.len(), &version[..9]), (7, VERSION_BYTES_MAX, "1.2.3[2Jx"));
     }
 
     #[test]
     fn removal_notice_requires_matching_incarnation() {
         let mut status = tonic::Status::permission_denied("node 2 was removed");
-        assert!(!is_dismissal(&status, 0xfeed));
+        assert!(!is_removal_notice(&status, 0xfeed));
         let whose = tonic::metadata::MetadataValue::try_from(format!("{:032x}", 0xfeed)).unwrap();
-        status.metadata_mut().insert(DISMISSED, whose);
-        assert!(is_dismissal(&status, 0xfeed));
+        status.metadata_mut().insert(REMOVED_HEADER, whose);
+        assert!(is_removal_notice(&status, 0xfeed));
         // After a recovery that excluded this node, the same peer belongs to a different cluster.
-        assert!(!is_dismissal(&status, 0xbeef));
+        assert!(!is_removal_notice(&status, 0xbeef));
     }
 }

@@ -30,12 +30,12 @@ pub(super) struct Search(Arc<Mutex<Inner>>);
 
 #[derive(Default)]
 struct Inner {
-    voter: Option<Voter>,
+    voter: Option<VoterSearch>,
     /// The last leader that sent entries to the voter, which invalidates earlier vote responses.
     sent_by: Option<LeaderId>,
 }
 
-struct Voter {
+struct VoterSearch {
     /// The leader that requested the vote.
     leader: LeaderId,
     /// The voter's last entry.
@@ -56,7 +56,7 @@ impl Search {
         let mut inner = self.inner();
         // The request may be sent after the election is decided and entries are in flight.
         if inner.sent_by < Some(leader) {
-            inner.voter = Some(Voter { leader, end: None, is_shared: false, told: None });
+            inner.voter = Some(VoterSearch { leader, end: None, is_shared: false, told: None });
         }
     }
 
@@ -108,13 +108,13 @@ impl Search {
             _ => None,
         };
         match known {
-            Some(Has::Yes(upto)) => Some(Ok(Some(upto))),
-            Some(Has::NotFrom(index)) => Some(Err(not_from(index))),
+            Some(LogMatch::Yes(upto)) => Some(Ok(Some(upto))),
+            Some(LogMatch::MissingFrom(index)) => Some(Err(conflict_at(index))),
             // openraft would send the last few entries eight at a time. This response makes it send
             // everything from `index` on instead.
-            Some(Has::NoNearer(index)) => {
+            Some(LogMatch::Converged(index)) => {
                 self.close(leader);
-                Some(Err(not_from(index)))
+                Some(Err(conflict_at(index)))
             }
             None => {
                 self.close(leader);
@@ -125,39 +125,39 @@ impl Search {
 }
 
 /// How much of the leader's log a voter has.
-enum Has {
+enum LogMatch {
     /// All entries up to and including this one.
     Yes(LogId),
     /// No entries from this index on.
-    NotFrom(u64),
+    MissingFrom(u64),
     /// All entries before this index, as already reported, so the search cannot narrow further.
-    NoNearer(u64),
+    Converged(u64),
 }
 
-impl Voter {
+impl VoterSearch {
     /// Returns `None` if only the voter can tell.
-    fn has(&mut self, asked: LogId) -> Option<Has> {
+    fn has(&mut self, asked: LogId) -> Option<LogMatch> {
         let end = self.end?;
         if asked.index > end.index {
-            return Some(Has::NotFrom(end.index + 1));
+            return Some(LogMatch::MissingFrom(end.index + 1));
         }
         if asked.leader_id > end.leader_id {
-            return Some(Has::NotFrom(asked.index));
+            return Some(LogMatch::MissingFrom(asked.index));
         }
         if asked.leader_id < end.leader_id && !self.is_shared {
             return None;
         }
         if Some(asked) > self.told {
             self.told = Some(asked);
-            return Some(Has::Yes(asked));
+            return Some(LogMatch::Yes(asked));
         }
-        Some(Has::NoNearer(asked.index + 1))
+        Some(LogMatch::Converged(asked.index + 1))
     }
 }
 
 /// Returns a conflict that bounds the search below `index`. openraft uses only the index. Term 0
 /// precedes every entry that it sent, so it cannot mistake this for a response to one of them.
-fn not_from<RT: AsyncRuntime>(index: u64) -> StreamAppendError<Types<RT>> {
+fn conflict_at<RT: AsyncRuntime>(index: u64) -> StreamAppendError<Types<RT>> {
     StreamAppendError::Conflict(LogId::new(LeaderId { term: 0, node_id: 0 }, index))
 }
 

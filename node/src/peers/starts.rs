@@ -17,33 +17,33 @@ use openraft_rt::AsyncRuntime;
 use tonic::metadata::{MetadataMap, MetadataValue};
 
 /// Response header carrying the responder's boot number. Older releases do not send it.
-const START: &str = "quorumcall-start";
+const BOOT_NUMBER_HEADER: &str = "quorumcall-start";
 /// Number of boot numbers remembered per peer. Connections do not outlive their process for long.
-const STARTS_MAX: usize = 16;
+const BOOT_NUMBERS_MAX: usize = 16;
 
 /// Number of consecutive probes that an earlier boot must answer, with nothing from the current
 /// boot, to become current.
-const PROBES_ALONE: u32 = 3;
+const PROBES_TO_REVERT: u32 = 3;
 
 /// Delay before the first responses of a restarted peer are processed.
-const PAUSE: Duration = Duration::from_millis(50);
+const RESTART_DELAY: Duration = Duration::from_millis(50);
 
 /// Adds this node's boot number to response metadata.
-pub fn name_start(start: u64, answer: &mut MetadataMap) {
-    answer.insert(START, MetadataValue::from(start));
+pub fn insert_boot_number(start: u64, answer: &mut MetadataMap) {
+    answer.insert(BOOT_NUMBER_HEADER, MetadataValue::from(start));
 }
 
 /// Returns the boot number in response metadata.
-pub(super) fn start_in(answer: &MetadataMap) -> Option<u64> {
-    answer.get(START)?.to_str().ok()?.parse().ok()
+pub(super) fn boot_number_in(answer: &MetadataMap) -> Option<u64> {
+    answer.get(BOOT_NUMBER_HEADER)?.to_str().ok()?.parse().ok()
 }
 
 /// The boot numbers of one peer. Clones share state.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Starts(Arc<Mutex<Known>>);
+pub(super) struct BootTracker(Arc<Mutex<BootHistory>>);
 
 #[derive(Debug, Default)]
-struct Known {
+struct BootHistory {
     /// Boot numbers, with the current one last.
     starts: VecDeque<u64>,
     /// Probes answered by earlier boots since the current boot last responded.
@@ -52,39 +52,39 @@ struct Known {
 
 /// The boot number of the process answering a call, or `None` if the peer does not report one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Answering(Option<u64>);
+pub(super) struct ResponderBoot(Option<u64>);
 
-impl Starts {
+impl BootTracker {
     /// Records the boot number of a response.
-    pub(super) async fn note<RT: AsyncRuntime>(&self, answer: &MetadataMap) -> Answering {
-        let start = start_in(answer);
-        if start.is_some_and(|start| self.is_another(start)) {
+    pub(super) async fn note<RT: AsyncRuntime>(&self, answer: &MetadataMap) -> ResponderBoot {
+        let start = boot_number_in(answer);
+        if start.is_some_and(|start| self.observe_boot(start)) {
             // A response from the previous boot may just have been accepted. It must reach Raft
             // before the first new one.
-            RT::sleep(PAUSE).await;
+            RT::sleep(RESTART_DELAY).await;
         }
-        Answering(start)
+        ResponderBoot(start)
     }
 
-    fn known(&self) -> MutexGuard<'_, Known> {
+    fn known(&self) -> MutexGuard<'_, BootHistory> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Records a boot number. Returns `true` if it is new and replaces a previous one.
-    fn is_another(&self, start: u64) -> bool {
+    fn observe_boot(&self, start: u64) -> bool {
         let starts = &mut self.known().starts;
         if starts.contains(&start) {
             return false;
         }
         starts.push_back(start);
-        if starts.len() > STARTS_MAX {
+        if starts.len() > BOOT_NUMBERS_MAX {
             starts.pop_front();
         }
         starts.len() > 1
     }
 
     /// Returns `true` unless the peer has restarted since this response stream began.
-    pub(super) fn is_last(&self, Answering(start): Answering) -> bool {
+    pub(super) fn is_last(&self, ResponderBoot(start): ResponderBoot) -> bool {
         let mut known = self.known();
         let is_last = start.is_none_or(|start| known.starts.back() == Some(&start));
         if is_last {
@@ -94,14 +94,14 @@ impl Starts {
     }
 
     /// Records which boot answered a probe.
-    pub(super) fn probed(&self, start: Option<u64>) {
-        if self.is_last(Answering(start)) {
+    pub(super) fn on_probe_response(&self, start: Option<u64>) {
+        if self.is_last(ResponderBoot(start)) {
             return;
         }
-        let Known { starts, probes } = &mut *self.known();
+        let BootHistory { starts, probes } = &mut *self.known();
         let Some(earlier) = starts.iter().position(|known| Some(*known) == start) else { return };
         *probes += 1;
-        if *probes >= PROBES_ALONE {
+        if *probes >= PROBES_TO_REVERT {
             starts.make_contiguous()[earlier..].rotate_left(1);
             *probes = 0;
         }
@@ -114,17 +114,17 @@ mod tests {
 
     use super::*;
 
-    async fn note(starts: &Starts, start: Option<u64>) -> Answering {
+    async fn note(starts: &BootTracker, start: Option<u64>) -> ResponderBoot {
         let mut answer = MetadataMap::new();
         if let Some(start) = start {
-            name_start(start, &mut answer);
+            insert_boot_number(start, &mut answer);
         }
         starts.note::<TokioRuntime>(&answer).await
     }
 
     #[tokio::test(start_paused = true)]
     async fn responses_from_before_restart_are_ignored() {
-        let starts = Starts::default();
+        let starts = BootTracker::default();
         let first = note(&starts, Some(7)).await;
         assert!(starts.is_last(first));
         let second = note(&starts, Some(u64::MAX)).await;
@@ -135,19 +135,19 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn restored_boot_becomes_current_once_it_alone_responds() {
-        let starts = Starts::default();
+        let starts = BootTracker::default();
         let (first, second) = (note(&starts, Some(1)).await, note(&starts, Some(2)).await);
-        for _ in 0..2 * PROBES_ALONE {
-            starts.probed(Some(1));
+        for _ in 0..2 * PROBES_TO_REVERT {
+            starts.on_probe_response(Some(1));
             assert!(starts.is_last(second) && !starts.is_last(first), "both run");
         }
-        (0..PROBES_ALONE).for_each(|_| starts.probed(Some(1)));
+        (0..PROBES_TO_REVERT).for_each(|_| starts.on_probe_response(Some(1)));
         assert!(starts.is_last(first) && !starts.is_last(second));
     }
 
     #[tokio::test(start_paused = true)]
     async fn peer_without_boot_number_is_trusted() {
-        let starts = Starts::default();
+        let starts = BootTracker::default();
         let silent = note(&starts, None).await;
         assert!(starts.is_last(silent));
         note(&starts, Some(1)).await;

@@ -6,33 +6,34 @@ use acd::time::LogTime;
 use openraft_rt::AsyncRuntime;
 use proto::peer::v1::ProbeResponse;
 
-use super::last_room::LastRoom;
-use super::went_back::{Past, WentBack};
+use super::last_room::DiskSpaceCache;
+use super::went_back::{Past, RollbackState};
 use crate::identity::{Credentials, HttpsReports};
-use crate::seams::{Disk, Room};
+use crate::seams::{Disk, DiskSpace};
 use crate::storage::records::{Period, RecordStore};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Vitals {
     /// Space on the log disk, or `None` if unknown.
-    pub disk: Option<Room>,
+    pub disk: Option<DiskSpace>,
     /// Certificate expiry in ms since the Unix epoch, or `None` if unknown.
     pub certificate_until_ms: Option<u64>,
     /// The period of records still to be backfilled. `None` if the node has them all or does not
     /// report this.
     pub records_missing: Option<Period>,
     /// The state of a recent disk rollback, if any.
-    pub went_back: Option<WentBack>,
+    pub went_back: Option<RollbackState>,
 }
 
 impl Vitals {
     pub(super) fn of(answer: &ProbeResponse) -> Self {
         let ProbeResponse { disk_free: free, disk_size: size, certificate_until_ms, .. } = *answer;
-        let lacks = if answer.lacks_log { WentBack::Lacks } else { WentBack::CaughtUp };
+        let lacks =
+            if answer.lacks_log { RollbackState::MissingEntries } else { RollbackState::CaughtUp };
         let missing = answer.records_missing_from_ms.zip(answer.records_missing_to_ms);
         Self {
             // Free space can legitimately be 0, so a size of 0 marks an unreported disk.
-            disk: (size > 0).then_some(Room { free, size }),
+            disk: (size > 0).then_some(DiskSpace { free, size }),
             certificate_until_ms,
             records_missing: missing
                 .map(|(from, to)| Period { from: LogTime(from), to: LogTime(to) }),
@@ -45,7 +46,7 @@ impl Vitals {
 #[derive(Clone)]
 pub struct OwnVitals {
     /// Space on the log disk.
-    pub room: LastRoom,
+    pub room: DiskSpaceCache,
     pub credentials: Credentials,
     /// The HTTPS certificates that gateways have reported to this node.
     pub https_reports: HttpsReports,
@@ -62,7 +63,7 @@ impl OwnVitals {
         past: Past,
     ) -> Self {
         // Disk errors are reported elsewhere.
-        let room = LastRoom::new::<RT>(move || disk.room().ok());
+        let room = DiskSpaceCache::new::<RT>(move || disk.room().ok());
         Self { room, credentials, https_reports: HttpsReports::default(), records, past }
     }
 
@@ -73,7 +74,7 @@ impl OwnVitals {
         Vitals {
             disk: self.room.get::<RT>(),
             certificate_until_ms: expires_s.map(|s| s.saturating_mul(1_000)),
-            records_missing: self.records.missing_time(),
+            records_missing: self.records.missing_period(),
             went_back: self.past.went_back(),
         }
     }

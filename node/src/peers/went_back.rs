@@ -41,25 +41,25 @@ use crate::raft::{LeaderId, LogId, Member, NodeId, Types, Vote};
 use crate::replica::Raft;
 
 /// Minimum time to wait for peers' responses. A peer that is down delays a restart by this long.
-const ANSWERS_WITHIN_MIN: Duration = Duration::from_millis(500);
+const RESPONSE_TIMEOUT_MIN: Duration = Duration::from_millis(500);
 /// The response timeout in round trips. Connecting takes three and the request one.
-const ANSWERS_WITHIN_ROUND_TRIPS: u32 = 8;
+const RESPONSE_TIMEOUT_ROUND_TRIPS: u32 = 8;
 /// Time to wait while too few peers have responded. The machine's tunnel or name service may start
 /// after the node.
-const NETWORK_WITHIN: Duration = Duration::from_secs(5);
+const NETWORK_TIMEOUT: Duration = Duration::from_secs(5);
 /// Retry delay for an unresponsive peer, which may also be starting.
-const ASK_AGAIN_AFTER: Duration = Duration::from_millis(50);
+const RETRY_DELAY: Duration = Duration::from_millis(50);
 /// Interval for checking whether the log has caught up.
-const LOOK_EVERY: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// How long a disk rollback is still reported after the node has caught up. Catching up takes under
 /// a second, and an operator must learn of the rollback.
-const TOLD_FOR: Duration = Duration::from_secs(600);
+const REPORT_RETENTION: Duration = Duration::from_secs(600);
 
 /// The state of a node whose disk was rolled back.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum WentBack {
+pub enum RollbackState {
     /// The node lacks entries that it had acknowledged, and counts as lost.
-    Lacks,
+    MissingEntries,
     /// The node has regained the entries.
     CaughtUp,
 }
@@ -72,7 +72,7 @@ pub struct Past(Arc<Inner>);
 struct Inner {
     /// Set once the peers have been queried.
     asked: SetOnce<()>,
-    known: Mutex<Known>,
+    known: Mutex<LostEntries>,
     /// The last entry from a leader's reminder that this node lacked, until it is merged into
     /// `known`.
     lost: Mutex<Option<LogId>>,
@@ -81,21 +81,22 @@ struct Inner {
 
 /// The entries that this node lacks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct Known {
+struct LostEntries {
     /// The last entry that is committed or that this node once held. A node without it must not
     /// lead.
     needed: Option<LogId>,
     /// The last entry that may be committed. A node without it must not lead for now.
     perhaps: Option<LogId>,
-    went_back: Option<WentBack>,
+    went_back: Option<RollbackState>,
 }
 
-impl Known {
+impl LostEntries {
     /// Returns what is still lacking if this node's log ends at `end`.
     fn at(self, end: Option<LogId>) -> Self {
         let is_lacking = |entry: &LogId| Some(*entry) > end;
         let needed = self.needed.filter(is_lacking);
-        let state = if needed.is_some() { WentBack::Lacks } else { WentBack::CaughtUp };
+        let state =
+            if needed.is_some() { RollbackState::MissingEntries } else { RollbackState::CaughtUp };
         Self {
             needed,
             perhaps: self.perhaps.filter(is_lacking),
@@ -104,13 +105,13 @@ impl Known {
     }
 
     /// Returns the last entry that a leader must have, or `None` if any node may lead.
-    fn of_a_leader(&self) -> Option<LogId> {
+    fn required_of_leader(&self) -> Option<LogId> {
         self.needed.max(self.perhaps)
     }
 }
 
 impl Past {
-    fn known(&self) -> MutexGuard<'_, Known> {
+    fn known(&self) -> MutexGuard<'_, LostEntries> {
         self.0.known.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -125,24 +126,28 @@ impl Past {
     }
 
     /// Returns whether the peers' reports allow a vote for a candidate whose log ends at `last`.
-    pub fn may_vote_for(&self, last: Option<LogId>) -> bool {
-        last >= self.known().of_a_leader()
+    pub fn can_vote_for(&self, last: Option<LogId>) -> bool {
+        last >= self.known().required_of_leader()
     }
 
     /// Returns whether the peers' reports allow this node to stand for election.
     pub fn may_stand(&self) -> bool {
-        self.known().of_a_leader().is_none()
+        self.known().required_of_leader().is_none()
     }
 
     /// Returns the state of a recent disk rollback, if any.
-    pub fn went_back(&self) -> Option<WentBack> {
+    pub fn went_back(&self) -> Option<RollbackState> {
         self.known().went_back
     }
 
     /// Checks the log against a leader's reminder. Call this before accepting that leader's
     /// entries.
-    pub(crate) async fn remind<RT: AsyncRuntime>(&self, raft: &Raft<RT>, reminder: Reminder) {
-        let Ok(own) = end_of(raft).await else { return };
+    pub(crate) async fn check_reminder<RT: AsyncRuntime>(
+        &self,
+        raft: &Raft<RT>,
+        reminder: Reminder,
+    ) {
+        let Ok(own) = own_vote_and_end(raft).await else { return };
         if own.vote.leader_id <= reminder.leader && own.last_log_id < Some(reminder.had) {
             let mut lost = self.0.lost.lock().unwrap_or_else(PoisonError::into_inner);
             *lost = lost.max(Some(reminder.had));
@@ -161,11 +166,11 @@ impl Past {
     ) {
         let voters: Vec<NodeId> = raft.voter_ids().collect();
         let node = directory.own().node;
-        let told = ask_others(&voters, &directory, &peers, timing).await;
+        let told = query_members(&voters, &directory, &peers, timing).await;
         // An error means that Raft, and therefore the node, has stopped.
-        let Ok(own) = end_of(&raft).await else { return };
-        let mut known = judge(&told, own.last_log_id);
-        if let Some(vote) = forgotten_vote(&told, &own, node) {
+        let Ok(own) = own_vote_and_end(&raft).await else { return };
+        let mut known = assess_loss(&told, own.last_log_id);
+        if let Some(vote) = lost_vote(&told, &own, node) {
             let last_log_id = told.iter().filter_map(|told| told.last).max().max(own.last_log_id);
             // The peers already know of this vote, so it is safe to bypass the leader lease.
             let request = VoteRequest { vote, last_log_id, leadership_transfer: true };
@@ -176,31 +181,33 @@ impl Past {
         raft.runtime_config().elect(self.may_stand());
         let _ = self.0.asked.set(());
         if known.went_back.is_some() {
-            log_loss(known.needed, own.last_log_id, voters == [node]);
+            log_rollback(known.needed, own.last_log_id, voters == [node]);
         }
         // As long as the cluster waits for a leader with a correct clock. The wait is bounded
         // because the tail of a log may be lost for good without ever having been committed.
         let (_, election_max) = timing.election_ms;
         let perhaps_until = RT::Instant::now() + 4 * Duration::from_millis(election_max);
         loop {
-            let pause = if known.of_a_leader().is_some() { LOOK_EVERY } else { TOLD_FOR };
+            let pause =
+                if known.required_of_leader().is_some() { POLL_INTERVAL } else { REPORT_RETENTION };
             let is_over = RT::timeout(pause, self.0.is_told.notified()).await.is_err();
             let lost = self.0.lost.lock().unwrap_or_else(PoisonError::into_inner).take();
-            let Ok(own) = end_of(&raft).await else { return };
+            let Ok(own) = own_vote_and_end(&raft).await else { return };
             if lost.is_some() {
                 if known.went_back.is_none() {
-                    log_loss(lost, own.last_log_id, false);
+                    log_rollback(lost, own.last_log_id, false);
                 }
-                (known.needed, known.went_back) = (known.needed.max(lost), Some(WentBack::Lacks));
-            } else if is_over && pause == TOLD_FOR {
+                (known.needed, known.went_back) =
+                    (known.needed.max(lost), Some(RollbackState::MissingEntries));
+            } else if is_over && pause == REPORT_RETENTION {
                 known.went_back = None;
             }
             if RT::Instant::now() >= perhaps_until {
                 known.perhaps = None;
             }
-            let lacked = known.went_back == Some(WentBack::Lacks);
+            let lacked = known.went_back == Some(RollbackState::MissingEntries);
             known = known.at(own.last_log_id);
-            if lacked && known.went_back == Some(WentBack::CaughtUp) {
+            if lacked && known.went_back == Some(RollbackState::CaughtUp) {
                 tracing::warn!("this node has caught up with what its disk had lost");
             }
             *self.known() = known;
@@ -209,7 +216,7 @@ impl Past {
 }
 
 /// Logs a disk rollback for the operator. `decides_alone` is `true` if this node is the only voter.
-fn log_loss(had: Option<LogId>, has: Option<LogId>, decides_alone: bool) {
+fn log_rollback(had: Option<LogId>, has: Option<LogId>, decides_alone: bool) {
     let remedy = match decides_alone {
         true => {
             "Nobody else votes, so nobody can send them, and nobody leads: recover the cluster on the node \
@@ -250,7 +257,7 @@ impl Told {
 
     /// Reinterprets the response as coming from a learner. `decides_alone` is `true` if this node
     /// is the only voter.
-    fn by_a_learner(self, decides_alone: bool) -> Self {
+    fn treat_as_learner(self, decides_alone: bool) -> Self {
         Self {
             // Every committed entry was on the sole voter's disk.
             had: self.had.max(self.committed.filter(|_| decides_alone)),
@@ -262,7 +269,7 @@ impl Told {
 }
 
 /// Queries all members concurrently, until all have responded or a timeout expires.
-async fn ask_others<RT: AsyncRuntime>(
+async fn query_members<RT: AsyncRuntime>(
     voters: &[NodeId],
     directory: &Directory,
     peers: &Peers<RT>,
@@ -280,7 +287,7 @@ async fn ask_others<RT: AsyncRuntime>(
             let answer = peers.urgent(node, &member).probe(question).await;
             match answer {
                 Ok(answer) => return (node, Told::of(answer.into_inner())),
-                Err(_) => RT::sleep(ASK_AGAIN_AFTER).await,
+                Err(_) => RT::sleep(RETRY_DELAY).await,
             }
         }
     };
@@ -289,15 +296,16 @@ async fn ask_others<RT: AsyncRuntime>(
     // No leader can be elected with fewer peers, so waiting for them costs nothing. Only a sole
     // voter could proceed, and it waits for one peer that may have a longer log.
     let mut missing = (voters.len() / 2).max(1);
-    let mut until = RT::Instant::now() + NETWORK_WITHIN;
+    let mut until = RT::Instant::now() + NETWORK_TIMEOUT;
     while let Ok(Some((node, one))) = RT::timeout_at(until, asked.next()).await {
-        told.push(if votes(node) { one } else { one.by_a_learner(decides_alone) });
+        told.push(if votes(node) { one } else { one.treat_as_learner(decides_alone) });
         if missing > 0 && (votes(node) || decides_alone) {
             missing -= 1;
             if missing == 0 {
                 // A peer that does not respond in time is down, so it cannot vote either.
-                let round_trips = ANSWERS_WITHIN_ROUND_TRIPS * Duration::from_millis(timing.rtt_ms);
-                until = RT::Instant::now() + ANSWERS_WITHIN_MIN.max(round_trips);
+                let round_trips =
+                    RESPONSE_TIMEOUT_ROUND_TRIPS * Duration::from_millis(timing.rtt_ms);
+                until = RT::Instant::now() + RESPONSE_TIMEOUT_MIN.max(round_trips);
             }
         }
     }
@@ -305,19 +313,19 @@ async fn ask_others<RT: AsyncRuntime>(
 }
 
 /// Determines what this node may have lost, given that its log ends at `end`.
-fn judge(told: &[Told], end: Option<LogId>) -> Known {
+fn assess_loss(told: &[Told], end: Option<LogId>) -> LostEntries {
     let had = told.iter().filter_map(|told| told.had).max();
     let committed = told.iter().filter_map(|told| told.committed).max();
-    let known = Known {
+    let known = LostEntries {
         needed: had.max(committed),
         perhaps: told.iter().filter_map(|told| told.last).max(),
-        went_back: (had > end).then_some(WentBack::Lacks),
+        went_back: (had > end).then_some(RollbackState::MissingEntries),
     };
     known.at(end)
 }
 
 /// Returns the vote that this node may have cast and lost: the latest that any peer follows.
-fn forgotten_vote<RT: AsyncRuntime>(
+fn lost_vote<RT: AsyncRuntime>(
     told: &[Told],
     own: &VoteResponse<Types<RT>>,
     node: NodeId,
@@ -331,7 +339,7 @@ fn forgotten_vote<RT: AsyncRuntime>(
 }
 
 /// Returns this node's vote and the end of its log, using a pre-vote that has no side effects.
-async fn end_of<RT: AsyncRuntime>(
+async fn own_vote_and_end<RT: AsyncRuntime>(
     raft: &Raft<RT>,
 ) -> Result<VoteResponse<Types<RT>>, openraft::errors::RaftError<Types<RT>>> {
     let vote = Vote { leader_id: LeaderId { term: 0, node_id: 0 }, committed: false };
@@ -351,7 +359,7 @@ pub(crate) async fn remembered<RT: AsyncRuntime>(
         let metrics = metrics.borrow_watched();
         metrics.replication.as_ref().and_then(|all| all.get(&of).copied().flatten())
     };
-    let own = end_of(raft).await.ok()?;
+    let own = own_vote_and_end(raft).await.ok()?;
     Some(v1::Remembered {
         had: acknowledged.max(heard).as_ref().map(log_id_to_stored),
         last: own.last_log_id.as_ref().map(log_id_to_stored),
@@ -377,37 +385,48 @@ mod tests {
     fn rollback_is_detected_only_from_remembered_entries() {
         let told = |had, last| Told { had, last, ..Told::default() };
         let leader = told(id(2, 90), id(2, 95));
-        let lacks = |known: Known| (known.went_back, known.needed, known.perhaps);
-        let judged = judge(&[leader, told(id(2, 80), id(2, 90))], id(2, 90));
+        let lacks = |known: LostEntries| (known.went_back, known.needed, known.perhaps);
+        let judged = assess_loss(&[leader, told(id(2, 80), id(2, 90))], id(2, 90));
         assert_eq!(lacks(judged), (None, None, id(2, 95)), "it was only away");
-        let judged = judge(&[leader], id(2, 89));
-        assert_eq!(lacks(judged), (Some(WentBack::Lacks), id(2, 90), id(2, 95)));
-        assert_eq!(judge(&[leader], id(3, 40)), Known::default(), "a later leader overwrote it");
-        assert_eq!(judge(&[Told::default()], id(1, 1)), Known::default(), "an earlier release");
+        let judged = assess_loss(&[leader], id(2, 89));
+        assert_eq!(lacks(judged), (Some(RollbackState::MissingEntries), id(2, 90), id(2, 95)));
+        assert_eq!(
+            assess_loss(&[leader], id(3, 40)),
+            LostEntries::default(),
+            "a later leader overwrote it"
+        );
+        assert_eq!(
+            assess_loss(&[Told::default()], id(1, 1)),
+            LostEntries::default(),
+            "an earlier release"
+        );
         let applied = Told { committed: id(2, 93), ..leader };
-        let judged = judge(&[applied], id(2, 90));
+        let judged = assess_loss(&[applied], id(2, 90));
         assert_eq!(lacks(judged), (None, id(2, 93), id(2, 95)), "it was only away");
     }
 
     #[test]
     fn node_is_caught_up_once_lost_entries_return() {
-        let needed =
-            Known { needed: id(2, 90), perhaps: id(2, 95), went_back: Some(WentBack::Lacks) };
+        let needed = LostEntries {
+            needed: id(2, 90),
+            perhaps: id(2, 95),
+            went_back: Some(RollbackState::MissingEntries),
+        };
         assert_eq!(needed.at(id(2, 89)), needed);
         let caught_up = needed.at(id(2, 90));
-        assert_eq!(caught_up.went_back, Some(WentBack::CaughtUp));
-        assert_eq!(caught_up.of_a_leader(), id(2, 95), "it may have been committed");
-        assert_eq!(needed.at(id(3, 91)).of_a_leader(), None);
+        assert_eq!(caught_up.went_back, Some(RollbackState::CaughtUp));
+        assert_eq!(caught_up.required_of_leader(), id(2, 95), "it may have been committed");
+        assert_eq!(needed.at(id(3, 91)).required_of_leader(), None);
     }
 
     #[test]
     fn candidate_needs_entries_reported_by_peers() {
         let past = Past::default();
-        assert!(past.may_vote_for(None) && past.may_stand());
+        assert!(past.can_vote_for(None) && past.may_stand());
         for (needed, perhaps) in [(id(2, 95), None), (id(2, 90), id(2, 95))] {
-            *past.known() = Known { needed, perhaps, went_back: None };
-            assert!(!past.may_vote_for(None) && !past.may_vote_for(id(2, 94)));
-            assert!(past.may_vote_for(id(2, 95)) && past.may_vote_for(id(3, 1)));
+            *past.known() = LostEntries { needed, perhaps, went_back: None };
+            assert!(!past.can_vote_for(None) && !past.can_vote_for(id(2, 94)));
+            assert!(past.can_vote_for(id(2, 95)) && past.can_vote_for(id(3, 1)));
             assert!(!past.may_stand(), "this node is a candidate like any other");
         }
     }
@@ -416,10 +435,17 @@ mod tests {
     fn sole_voter_must_have_entries_applied_by_learners() {
         let (committed, last) = (id(2, 90), id(2, 95));
         let told = Told { had: id(2, 80), committed, last, vote: None };
-        let judged = judge(&[told.by_a_learner(true)], id(2, 89));
-        assert_eq!((judged.went_back, judged.of_a_leader()), (Some(WentBack::Lacks), committed));
-        let judged = judge(&[told.by_a_learner(false)], id(2, 89));
-        assert_eq!((judged.went_back, judged.of_a_leader()), (None, committed), "it was only away");
+        let judged = assess_loss(&[told.treat_as_learner(true)], id(2, 89));
+        assert_eq!(
+            (judged.went_back, judged.required_of_leader()),
+            (Some(RollbackState::MissingEntries), committed)
+        );
+        let judged = assess_loss(&[told.treat_as_learner(false)], id(2, 89));
+        assert_eq!(
+            (judged.went_back, judged.required_of_leader()),
+            (None, committed),
+            "it was only away"
+        );
     }
 
     #[test]
@@ -430,7 +456,7 @@ mod tests {
             vote_granted: false,
             last_log_id: None,
         };
-        let forgotten = |told: &[Told]| forgotten_vote(told, &own, 3).map(|vote| vote.leader_id);
+        let forgotten = |told: &[Told]| lost_vote(told, &own, 3).map(|vote| vote.leader_id);
         assert_eq!(forgotten(&[told(vote(4, 2)), told(vote(3, 9))]), None);
         let later = LeaderId { term: 5, node_id: 1 };
         assert_eq!(forgotten(&[told(vote(4, 2)), told(vote(5, 1))]), Some(later));

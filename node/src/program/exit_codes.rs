@@ -5,7 +5,7 @@ use crate::panics;
 /// The command was rejected, or the node stopped on its own.
 pub const REFUSED: u8 = 1;
 /// Invalid usage or configuration.
-pub const WRONG_USE: u8 = 2;
+pub const USAGE_ERROR: u8 = 2;
 /// A required resource is unavailable.
 pub const UNAVAILABLE: u8 = 3;
 
@@ -45,7 +45,7 @@ pub(super) const EXIT_CODES: [(u8, &[&str]); 4] = [
         ],
     ),
     (
-        WRONG_USE,
+        USAGE_ERROR,
         &[
             "E-ADDRESS-UNSPECIFIED",
             "E-BACKUP-ADMIN",

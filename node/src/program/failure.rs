@@ -7,7 +7,7 @@ use crate::backup::BackupError;
 use crate::config::ConfigError;
 use crate::daemon::DaemonError;
 use crate::explain::{Explain, Explanation};
-use crate::founding::FoundingError;
+use crate::founding::BootstrapError;
 use crate::identity::IdentityError;
 use crate::joining::JoinError;
 use crate::panics;
@@ -16,10 +16,10 @@ use crate::setup::SetupError;
 use crate::storage::StorageError;
 use language::{quoted, received, tr};
 
-use super::exit_codes::{REFUSED, UNAVAILABLE, WRONG_USE, exit_code};
+use super::exit_codes::{REFUSED, UNAVAILABLE, USAGE_ERROR, exit_code};
 use super::json_output::{self, json_error};
 use super::logging::end_log;
-use super::name::as_called;
+use super::name::adapt_to_invocation;
 
 /// A fatal error and its exit code.
 pub struct Failure {
@@ -29,9 +29,9 @@ pub struct Failure {
 }
 
 /// Makes any panic exit the process, with an explanation in the same format as other failures.
-pub(super) fn end_at_faults() {
+pub(super) fn exit_on_panic() {
     // Translate now, since the translation code could be what panics.
-    panics::end_the_process(end_log, Failure::fault().renderer());
+    panics::install_panic_hook(end_log, Failure::panicked().renderer());
 }
 
 impl Failure {
@@ -47,15 +47,15 @@ impl Failure {
         let what = tr!("error {code}: {what}", code, what = received(what));
         let why = tr!("why: {why}", why = quoted(why));
         let remedy = tr!("do:  {remedy}", remedy = received(remedy));
-        as_called(&format!("{what}\n  {why}\n  {remedy}"))
+        adapt_to_invocation(&format!("{what}\n  {why}\n  {remedy}"))
     }
 
     /// Translates the explanation now, and returns a function that renders it in the log format of this process.
     fn renderer(&self) -> impl Fn() -> String + Send + Sync + use<> {
         let Explanation { code, what, why, remedy } = &self.explanation;
         let (code, text) = (*code, self.text());
-        let (what, why) = (as_called(&received(what)), as_called(&quoted(why)));
-        let remedy = as_called(&received(remedy));
+        let (what, why) = (adapt_to_invocation(&received(what)), adapt_to_invocation(&quoted(why)));
+        let remedy = adapt_to_invocation(&received(remedy));
         move || match json_output::is_selected() {
             true => json_error(code, &what, &why, &remedy),
             false => text.clone(),
@@ -69,7 +69,7 @@ impl Failure {
     }
 
     /// Returns the failure for a panic whose message is already on standard error.
-    pub(super) fn fault() -> Self {
+    pub(super) fn panicked() -> Self {
         Explanation::new(
             "E-FAULT",
             "the node ends",
@@ -127,10 +127,10 @@ impl Failure {
 }
 
 /// Returns the exit code for an error in an identity supplied to a command.
-fn of_identity(error: &IdentityError) -> u8 {
+fn identity_exit_code(error: &IdentityError) -> u8 {
     match error {
         IdentityError::File { .. } => UNAVAILABLE,
-        _ => WRONG_USE,
+        _ => USAGE_ERROR,
     }
 }
 
@@ -142,20 +142,20 @@ impl From<Explanation> for Failure {
 
 impl From<SetupError> for Failure {
     fn from(error: SetupError) -> Self {
-        Self::new(error.explain(), WRONG_USE)
+        Self::new(error.explain(), USAGE_ERROR)
     }
 }
 
 impl From<IdentityError> for Failure {
     fn from(error: IdentityError) -> Self {
-        Self::new(error.explain(), of_identity(&error))
+        Self::new(error.explain(), identity_exit_code(&error))
     }
 }
 
 impl From<DaemonError> for Failure {
     fn from(error: DaemonError) -> Self {
         let otherwise = match &error {
-            DaemonError::Identity(_) => WRONG_USE,
+            DaemonError::Identity(_) => USAGE_ERROR,
             _ => REFUSED,
         };
         Self::new(error.explain(), otherwise)
@@ -165,7 +165,7 @@ impl From<DaemonError> for Failure {
 impl From<RecoveryError> for Failure {
     fn from(error: RecoveryError) -> Self {
         let otherwise = match &error {
-            RecoveryError::Identity(error) => of_identity(error),
+            RecoveryError::Identity(error) => identity_exit_code(error),
             _ => REFUSED,
         };
         Self::new(error.explain(), otherwise)
@@ -194,17 +194,17 @@ impl From<ConfigError> for Failure {
 impl From<JoinError> for Failure {
     fn from(error: JoinError) -> Self {
         let otherwise = match &error {
-            JoinError::Identity(error) => of_identity(error),
+            JoinError::Identity(error) => identity_exit_code(error),
             _ => REFUSED,
         };
         Self::new(error.explain(), otherwise)
     }
 }
 
-impl From<FoundingError> for Failure {
-    fn from(error: FoundingError) -> Self {
+impl From<BootstrapError> for Failure {
+    fn from(error: BootstrapError) -> Self {
         let otherwise = match &error {
-            FoundingError::Identity(error) => of_identity(error),
+            BootstrapError::Identity(error) => identity_exit_code(error),
             _ => REFUSED,
         };
         Self::new(error.explain(), otherwise)

@@ -5,25 +5,25 @@ use std::process::ExitCode;
 use super::FoundArguments;
 use super::failure::Failure;
 use super::say::{command, detail, say};
-use crate::founding::{Founded, OPERATOR_FILE, Plan};
+use crate::founding::{NewCluster, OPERATOR_FILE, Plan};
 use crate::identity::Validity;
 use crate::seams::{SystemClock, WallClock};
 use language::tr;
 
 pub fn found(arguments: &FoundArguments) -> ExitCode {
-    match try_found(arguments) {
+    match try_bootstrap(arguments) {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => failure.report(),
     }
 }
 
-fn try_found(arguments: &FoundArguments) -> Result<(), Failure> {
+fn try_bootstrap(arguments: &FoundArguments) -> Result<(), Failure> {
     let is_dash = proto::files::is_dash(&arguments.plan);
     let plan = Plan::load(if is_dash { "/dev/stdin".as_ref() } else { &arguments.plan })?;
     // These certificates cannot be renewed while the CA key is kept offline. If the operator
     // installs the key on the voters, they renew them before expiry.
     let validity = Validity::lasting(SystemClock.now_ms());
-    let founded = Founded::from_plan(&plan, validity, &mut rand::rng())?;
+    let founded = NewCluster::from_plan(&plan, validity, &mut rand::rng())?;
     founded.write(&arguments.out)?;
     for warning in plan.warnings() {
         eprintln!("{}", tr!("warning: {what}", what = warning));

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
-use crate::daemon::FolderKeeper;
+use crate::daemon::FileSecretStore;
 use crate::identity::Credentials;
 use crate::seams::{SystemClock, WallClock};
 
@@ -47,7 +47,7 @@ fn reopen_log(path: &Path) -> io::Result<()> {
 /// Reloads the node's certificates from its directory at each signal.
 pub(super) async fn reload_certificates(mut hangup: Signal, folder: PathBuf, own: Credentials) {
     while hangup.recv().await.is_some() {
-        let (keeper, own) = (FolderKeeper::new(&folder), own.clone());
+        let (keeper, own) = (FileSecretStore::new(&folder), own.clone());
         let reload = move || keeper.reload(&own, SystemClock.now_ms());
         match tokio::task::spawn_blocking(reload).await {
             Ok(Ok(())) => tracing::info!("certificates reloaded"),

@@ -3,7 +3,7 @@
 
 /// mimalloc reads this variable before `main`, so a process cannot set it for itself.
 #[cfg(target_os = "linux")]
-const SETTING: &str = "MIMALLOC_ALLOW_THP";
+const THP_ENV_VAR: &str = "MIMALLOC_ALLOW_THP";
 
 /// Re-executes this binary with huge pages disabled.
 ///
@@ -17,7 +17,7 @@ pub fn without_huge_pages() {
 
     use language::tr;
 
-    if env::var_os(SETTING).is_some() {
+    if env::var_os(THP_ENV_VAR).is_some() {
         return;
     }
     let mut arguments = env::args_os();
@@ -28,7 +28,7 @@ pub fn without_huge_pages() {
                 again.arg0(name);
             }
             // Returns only on failure.
-            again.args(arguments).env(SETTING, "0").exec()
+            again.args(arguments).env(THP_ENV_VAR, "0").exec()
         }
         Err(error) => error,
     };
@@ -37,7 +37,7 @@ pub fn without_huge_pages() {
         tr!(
             "warning: huge pages stay on ({error}); set {setting}=0 to start without",
             error,
-            setting = SETTING
+            setting = THP_ENV_VAR
         )
     );
 }

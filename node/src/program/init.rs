@@ -4,7 +4,7 @@ use std::process::ExitCode;
 
 use crate::config::is_unspecified;
 use crate::explain::Explanation;
-use crate::founding::{Founded, OPERATOR_FILE, Plan, PlannedNode, Terms};
+use crate::founding::{NewCluster, OPERATOR_FILE, Plan, PlannedNode, Terms};
 use crate::identity::Validity;
 use crate::seams::{SystemClock, WallClock};
 use acd::text::is_loopback;
@@ -55,7 +55,7 @@ fn try_init(arguments: &InitArguments) -> Result<(), Failure> {
     let now_ms = SystemClock.now_ms();
     // The node holds the CA key, so it renews its own certificate.
     let terms = Terms { nodes: Validity::of_node(now_ms), others: Validity::lasting(now_ms) };
-    let founded = Founded::from_plan(&plan, terms, &mut rand::rng())?;
+    let founded = NewCluster::from_plan(&plan, terms, &mut rand::rng())?;
     founded.write_alone(data)?;
     let data = data.display();
     let (name, id) = (cluster.as_str(), founded.founding.cluster);

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use crate::TokioRuntime;
 use crate::config::NodeConfig;
-use crate::daemon::make_disk;
+use crate::daemon::create_data_dir;
 use crate::explain::Explanation;
 use crate::founding::CONFIG_FILE;
 use crate::joining::{JoinError, Joined, Pending, Token, ask};
@@ -19,12 +19,12 @@ use language::{fixed, tr};
 use rand::RngExt;
 
 use super::JoinArguments;
-use super::failure::{Failure, end_at_faults};
+use super::failure::{Failure, exit_on_panic};
 use super::init::address;
 use super::logging::start_logging;
 use super::owner::check_owner;
 use super::progress;
-use super::run::{exit, load, serve, told_to_stop, until_it_ends};
+use super::run::{exit, load, run_to_completion, serve, shutdown_signal};
 use super::say::{detail, say};
 
 /// Maximum size of a token read from a file or standard input, in bytes.
@@ -55,13 +55,13 @@ fn read_token(argument: &str) -> Result<Token, JoinError> {
 fn try_join(arguments: &JoinArguments) -> Result<(), Failure> {
     start_logging(&arguments.run)?;
     check_owner(&arguments.data)?;
-    end_at_faults();
+    exit_on_panic();
     let JoinArguments { token, listen, data, address: told, no_run, run } = arguments;
     let token = read_token(token)?;
     // When resuming an earlier attempt, the existing configuration may set the thread count.
     let config = NodeConfig::load(&data.join(CONFIG_FILE)).ok();
-    until_it_ends(config.and_then(|config| config.threads), async {
-        let stop = told_to_stop(run.stop_at_end_of_input).map_err(|e| Failure::system(&e))?;
+    run_to_completion(config.and_then(|config| config.threads), async {
+        let stop = shutdown_signal(run.stop_at_end_of_input).map_err(|e| Failure::system(&e))?;
         // Bind first, so that an unavailable port does not consume the token.
         let acceptor =
             TcpAcceptor::bind(listen).await.map_err(|error| Failure::listen(listen, &error))?;
@@ -79,7 +79,7 @@ fn try_join(arguments: &JoinArguments) -> Result<(), Failure> {
                      node address 1 HOST:PORT` there, and make a new token"
                 ));
             }
-            let joined = pin!(become_member(&token, pending, &bound, &address));
+            let joined = pin!(join_cluster(&token, pending, &bound, &address));
             match select(&mut stop, joined).await {
                 Either::Left((why, _)) => {
                     say(&tr!(
@@ -165,7 +165,7 @@ fn check_repeat(
 }
 
 /// Requests membership from the cluster and writes the new node's data directory.
-async fn become_member(
+async fn join_cluster(
     token: &Token,
     pending: Pending,
     listen: &str,
@@ -178,7 +178,7 @@ async fn become_member(
         Err(error) => {
             // Otherwise the node may already be a member. Keep the pending state, so that a retry
             // with the same identity gets the same response.
-            if pending.is_unknown_after(&error) {
+            if pending.is_unregistered_after(&error) {
                 pending.undo()?;
             }
             return Err(error.into());
@@ -192,7 +192,7 @@ async fn become_member(
         incarnation: pending.incarnation,
         site: joined.site.to_string(),
     };
-    make_disk(&config, &marker).await?;
+    create_data_dir(&config, &marker).await?;
     pending.end()?;
     Ok(())
 }

@@ -19,7 +19,7 @@ use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
 
 use crate::explain::Explanation;
-use crate::panics::contain;
+use crate::panics::contain_panic;
 
 use super::failure::Failure;
 use super::json_output;
@@ -28,16 +28,16 @@ use super::log_throttle::RaftLogThrottle;
 use super::{LogFormat, RunOptions};
 
 /// Capacity of the buffer, in lines. An incident produces a few hundred lines per second.
-const WAITING_MAX: usize = 8_192;
+const BUFFER_LINES_MAX: usize = 8_192;
 /// The message that reports dropped lines.
 const MISSING: &str = "lines are missing here: nobody read the log in time";
 /// Maximum time to wait for the final flush. On a busy disk, writing a line can take seconds.
-const END_WITHIN: Duration = Duration::from_secs(5);
+const FLUSH_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The log writer thread, until logging ends.
-static THREAD: Mutex<Option<Thread>> = Mutex::new(None);
+static WRITER_THREAD: Mutex<Option<LogWriterThread>> = Mutex::new(None);
 
-struct Thread {
+struct LogWriterThread {
     /// Stops the thread when dropped.
     guard: WorkerGuard,
     /// Disconnects once the thread has written all lines.
@@ -56,8 +56,8 @@ pub(super) fn start_logging(options: &RunOptions) -> Result<(), Failure> {
              them",
         )
     })?;
-    let (writer, thread) = write_elsewhere(io::stderr(), options.log_format, WAITING_MAX);
-    *THREAD.lock().unwrap_or_else(PoisonError::into_inner) = Some(thread);
+    let (writer, thread) = spawn_log_writer(io::stderr(), options.log_format, BUFFER_LINES_MAX);
+    *WRITER_THREAD.lock().unwrap_or_else(PoisonError::into_inner) = Some(thread);
     let throttle = RaftLogThrottle::new(&filter);
     let log = tracing_subscriber::registry().with(filter).with(throttle);
     let lines = tracing_subscriber::fmt::layer().with_writer(writer);
@@ -77,37 +77,37 @@ pub(super) fn start_logging(options: &RunOptions) -> Result<(), Failure> {
 /// Flushes the log, giving up after a timeout if the reader is blocked. Later lines are lost.
 pub(super) fn end_log() {
     // Hold the lock throughout, since another thread may also be about to exit the process.
-    let mut running = THREAD.lock().unwrap_or_else(PoisonError::into_inner);
-    let Some(Thread { guard, written }) = running.take() else { return };
+    let mut running = WRITER_THREAD.lock().unwrap_or_else(PoisonError::into_inner);
+    let Some(LogWriterThread { guard, written }) = running.take() else { return };
     // If the reader is blocked, dropping the guard may print to standard output, which may itself
     // be blocked or closed.
     let tell = move || {
-        let _ = contain(|| drop(guard));
+        let _ = contain_panic(|| drop(guard));
     };
     // If the spawn fails, the closure and its guard are dropped on this thread instead.
     let _ = thread::Builder::new().name("log end".to_owned()).spawn(tell);
     // Nothing is ever sent: this waits for the disconnect.
-    let _ = written.recv_timeout(END_WITHIN);
+    let _ = written.recv_timeout(FLUSH_TIMEOUT);
 }
 
 /// Spawns the writer thread, with a buffer of `waiting_max` lines.
-fn write_elsewhere(
+fn spawn_log_writer(
     to: impl Write + Send + 'static,
     format: LogFormat,
     waiting_max: usize,
-) -> (NonBlocking, Thread) {
+) -> (NonBlocking, LogWriterThread) {
     let left_out = Arc::<OnceLock<ErrorCounter>>::default();
     let (running, written) = channel();
-    let lines = Lines { to, format, left_out: left_out.clone(), told: 0, _running: running };
+    let lines = LogOutput { to, format, left_out: left_out.clone(), told: 0, _running: running };
     let thread = NonBlockingBuilder::default().buffered_lines_limit(waiting_max).thread_name("log");
     let (writer, guard) = thread.finish(lines);
     // Cannot fail: this is the only place that sets it.
     let _ = left_out.set(writer.error_counter());
-    (writer, Thread { guard, written })
+    (writer, LogWriterThread { guard, written })
 }
 
 /// The writer thread's unbuffered output, which also reports dropped lines.
-struct Lines<W> {
+struct LogOutput<W> {
     to: W,
     format: LogFormat,
     /// Total number of dropped lines.
@@ -118,7 +118,7 @@ struct Lines<W> {
     _running: Sender<()>,
 }
 
-impl<W: Write> Write for Lines<W> {
+impl<W: Write> Write for LogOutput<W> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         self.to.write(bytes)
     }
@@ -166,7 +166,7 @@ mod tests {
     fn log_reports_number_of_dropped_lines() {
         for format in [LogFormat::Text, LogFormat::Json] {
             let (reader, to) = io::pipe().unwrap();
-            let (mut log, _thread) = write_elsewhere(to, format, 2);
+            let (mut log, _thread) = spawn_log_writer(to, format, 2);
             // Exceeds the pipe capacity, so the writer thread blocks mid-line.
             let long = "x".repeat(2 << 20) + "\n";
             log.write_all(long.as_bytes()).unwrap();

@@ -41,8 +41,8 @@ use crate::folder;
 pub use exit_codes::exit_code;
 pub use failure::Failure;
 pub use json_output::json_error;
-pub use name::{ALONE, is_called_alone};
-pub use run::{end_foreground, in_foreground};
+pub use name::{ALONE, is_standalone};
+pub use run::{end_foreground, run_in_foreground};
 
 /// A node of Quorumcall, a distributed contact centre.
 #[derive(Parser)]
@@ -82,8 +82,8 @@ pub enum Command {
 /// Runs the daemon's command line. The first argument is the binary name.
 pub fn main(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
     let arguments: Vec<_> = arguments.into_iter().collect();
-    language::choose_by_line(&arguments);
-    folder::keep_files_private();
+    language::set_language_from_args(&arguments);
+    folder::restrict_umask();
     match Arguments::parse_from(arguments).command {
         Command::Init(arguments) => init::init(&arguments),
         Command::Join(arguments) => {

@@ -6,25 +6,26 @@ use std::path::Path;
 /// The name of the standalone daemon binary.
 pub const ALONE: &str = "quorumcall-node";
 /// The subcommands that messages may mention.
-const VERBS: [&str; 8] = ["run", "init", "join", "found", "issue", "check", "recover", "restore"];
+const SUBCOMMANDS: [&str; 8] =
+    ["run", "init", "join", "found", "issue", "check", "recover", "restore"];
 
 /// Returns whether this process was invoked as the standalone daemon.
-pub fn is_called_alone() -> bool {
+pub fn is_standalone() -> bool {
     let name = env::args_os().next().unwrap_or_default();
     Path::new(&name).file_name().is_some_and(|name| name == ALONE)
 }
 
 /// Adapts a message to how the binary was invoked. Messages are written with
 /// `quorumcall-node VERB`, which becomes `quorumcall node VERB` in the combined binary.
-pub(super) fn as_called(text: &str) -> String {
-    match is_called_alone() {
+pub(super) fn adapt_to_invocation(text: &str) -> String {
+    match is_standalone() {
         true => text.to_owned(),
-        false => as_one_program(text),
+        false => for_combined_binary(text),
     }
 }
 
-fn as_one_program(text: &str) -> String {
-    VERBS.iter().fold(text.to_owned(), |text, verb| {
+fn for_combined_binary(text: &str) -> String {
+    SUBCOMMANDS.iter().fold(text.to_owned(), |text, verb| {
         text.replace(&format!("{ALONE} {verb}"), &format!("quorumcall node {verb}"))
     })
 }
@@ -37,7 +38,7 @@ mod tests {
     fn commands_in_messages_match_invocation() {
         let text = "  start it: quorumcall-node run --data /srv/quorumcall-node";
         assert_eq!(
-            as_one_program(text),
+            for_combined_binary(text),
             "  start it: quorumcall node run --data /srv/quorumcall-node"
         );
     }

@@ -3,14 +3,14 @@
 use std::path::Path;
 
 use crate::explain::Explanation;
-use crate::folder::is_of_another_user;
+use crate::folder::is_foreign_owned;
 use language::tr;
 
 use super::failure::Failure;
 
 /// Rejects a directory owned by another user, such as the service's directory when running as root.
 pub fn check_owner(data: &Path) -> Result<(), Failure> {
-    if !is_of_another_user(data) {
+    if !is_foreign_owned(data) {
         return Ok(());
     }
     Err(Explanation::new(

@@ -12,13 +12,13 @@ use openraft_rt::watch::WatchReceiver;
 use super::say::say;
 
 /// Polling interval.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Prints the node's progress to standard output until it has its intended role.
 pub async fn follow(node: Node<TokioRuntime>) {
     let mut last = String::new();
     loop {
-        let (words, is_done) = look(&node);
+        let (words, is_done) = join_progress(&node);
         if words != last {
             last.clone_from(&words);
             // A blocked terminal must not stall the node. An error means the node is shutting down.
@@ -27,12 +27,12 @@ pub async fn follow(node: Node<TokioRuntime>) {
         if is_done {
             return;
         }
-        tokio::time::sleep(LOOK_EVERY).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
 /// Explains why an intended voter is still a learner.
-fn without_vote(node: &Node<TokioRuntime>) -> &'static str {
+fn learner_reason(node: &Node<TokioRuntime>) -> &'static str {
     let view = node.state().view();
     let members: Vec<_> = view.centre().members().collect();
     let meant = members.iter().filter(|(known, _)| known.role.votes() && !known.leaving);
@@ -51,7 +51,7 @@ fn without_vote(node: &Node<TokioRuntime>) -> &'static str {
 }
 
 /// Returns a progress message, and whether the join is complete.
-fn look(node: &Node<TokioRuntime>) -> (String, bool) {
+fn join_progress(node: &Node<TokioRuntime>) -> (String, bool) {
     let number = node.number();
     let (is_member, voters, is_voter) = {
         let metrics = node.raft().metrics();
@@ -73,7 +73,7 @@ fn look(node: &Node<TokioRuntime>) -> (String, bool) {
             (tr!("learner, caught up at {applied}: it is a full member", applied), true)
         }
         Some(NodeRole::Voter | NodeRole::Witness) if freshness.lag == 0 => {
-            (without_vote(node).to_owned(), false)
+            (learner_reason(node).to_owned(), false)
         }
         _ => (tr!("learner: {applied} of {committed} entries", applied, committed), false),
     }

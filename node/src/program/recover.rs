@@ -4,7 +4,7 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use crate::founding;
-use crate::recovery::{self, Plan, RecoveryError, Report, Survey, survey};
+use crate::recovery::{self, DirInspection, Plan, RecoveryError, Report, survey};
 use crate::seams::{SystemClock, WallClock};
 use language::{received, tr};
 use rand::RngExt;
@@ -31,20 +31,20 @@ fn try_recover(arguments: &RecoverArguments) -> Result<(), Failure> {
     let RecoverArguments { data, survivor, yes, reason } = arguments;
     check_owner(data)?;
     let now_ms = SystemClock.now_ms();
-    if let Some(left) = unfinished(data) {
+    if let Some(left) = unfinished_recovery_dir(data) {
         if !yes {
             return Err(RecoveryError::Unfinished { folder: left }.into());
         }
         say(tr!("a recovery was begun here; it is finished now"));
         let done = recovery::finish(&left)?;
-        told(data, &done);
+        print_recovered(data, &done);
         return Ok(());
     }
     let survey = survey(data, now_ms)?;
     let others: Vec<Report> =
         survivor.iter().map(|path| report(path, now_ms)).collect::<Result<_, _>>()?;
     let plan = Plan::make(&survey, &others)?;
-    print!("{}", words(&plan, &survey));
+    print!("{}", format_plan(&plan, &survey));
     let (true, Some(reason)) = (yes, reason) else {
         say("");
         say(tr!("nothing was changed; with --yes --reason TEXT it is done"));
@@ -62,18 +62,18 @@ fn try_recover(arguments: &RecoverArguments) -> Result<(), Failure> {
         chance,
         &now_ms.to_string(),
     ))?;
-    told(data, &done);
+    print_recovered(data, &done);
     Ok(())
 }
 
 /// Returns the node's data directory if it holds an unfinished recovery.
-fn unfinished(folder: &Path) -> Option<std::path::PathBuf> {
+fn unfinished_recovery_dir(folder: &Path) -> Option<std::path::PathBuf> {
     let config = crate::config::NodeConfig::load(&folder.join(founding::CONFIG_FILE));
     let data = config.map_or_else(|_| folder.to_owned(), |config| config.data);
     recovery::is_unfinished(&data).then_some(data)
 }
 
-fn told(data: &Path, done: &recovery::Recovered) {
+fn print_recovered(data: &Path, done: &recovery::Recovered) {
     let (data, aside) = (data.display(), done.aside.display());
     say("");
     say(&tr!("the cluster starts again with this node; what was replaced is in {aside}", aside));
@@ -105,7 +105,7 @@ fn report(path: &Path, now_ms: u64) -> Result<Report, Failure> {
     }
 }
 
-fn words(plan: &Plan, survey: &Survey) -> String {
+fn format_plan(plan: &Plan, survey: &DirInspection) -> String {
     let name = survey.report.name.as_deref().unwrap_or_default();
     let (node, site) = (plan.node, &plan.site);
     let mut text =

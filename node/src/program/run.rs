@@ -7,12 +7,12 @@ use std::pin::{Pin, pin};
 use std::process::ExitCode;
 
 use crate::config;
-use crate::daemon::{Daemon, FolderKeeper, Last};
+use crate::daemon::{Daemon, FileSecretStore, Last};
 use crate::folder;
 use crate::founding::IDENTITY_FILE;
 use crate::identity::Identity;
 use crate::joining::renew_at_start;
-use crate::panics::end_soon;
+use crate::panics::exit_after_timeout;
 use crate::seams::{SystemClock, TcpAcceptor, WallClock};
 use crate::setup::Setup;
 use crate::{Node, TokioRuntime};
@@ -21,7 +21,7 @@ use tokio::runtime::{Builder, Handle, Runtime};
 use tokio::signal::unix::{SignalKind, signal};
 use tracing::info;
 
-use super::failure::{Failure, end_at_faults};
+use super::failure::{Failure, exit_on_panic};
 use super::hangup::{reload_certificates, reopen_log_on_hangup};
 use super::logging::{end_log, start_logging};
 use super::{RunArguments, RunOptions};
@@ -46,18 +46,18 @@ pub(super) fn exit(ended: Result<(), Failure>) -> ExitCode {
 /// forced to exit after a timeout, even if printing blocks.
 pub fn end_foreground(failed: Option<u8>) {
     if let Some(exit_code) = failed {
-        end_soon(exit_code.into());
+        exit_after_timeout(exit_code.into());
     }
     end_log();
 }
 
 fn try_run(arguments: &RunArguments) -> Result<(), Failure> {
     start_logging(&arguments.run)?;
-    end_at_faults();
+    exit_on_panic();
     let setup = load(&arguments.data)?;
-    until_it_ends(setup.config.threads, async {
+    run_to_completion(setup.config.threads, async {
         let end_of_input = arguments.run.stop_at_end_of_input;
-        let stop = told_to_stop(end_of_input).map_err(|error| Failure::system(&error))?;
+        let stop = shutdown_signal(end_of_input).map_err(|error| Failure::system(&error))?;
         let listen = setup.config.listen.clone();
         let acceptor =
             TcpAcceptor::bind(&listen).await.map_err(|error| Failure::listen(&listen, &error))?;
@@ -77,7 +77,7 @@ pub(super) fn load(data: &Path) -> Result<Setup, Failure> {
     }
     // An unreadable identity is reported below.
     if let Ok(identity) = Identity::load(&data.join(IDENTITY_FILE))
-        && renew_at_start(&FolderKeeper::new(data), &identity, now_ms)?.is_some()
+        && renew_at_start(&FileSecretStore::new(data), &identity, now_ms)?.is_some()
     {
         tracing::warn!("the certificate of this node was not valid by its clock: it was renewed");
     }
@@ -99,7 +99,7 @@ pub(super) fn runtime(threads: Option<usize>) -> Result<Runtime, Failure> {
 }
 
 /// Runs a node on its own runtime. Shutdown does not wait for long-running disk searches.
-pub(super) fn until_it_ends(
+pub(super) fn run_to_completion(
     threads: Option<usize>,
     node: impl Future<Output = Result<(), Failure>>,
 ) -> Result<(), Failure> {
@@ -152,7 +152,7 @@ pub(super) async fn serve<B: Future<Output = ()> + Send + 'static>(
 
 /// Returns the thread count for a process that is not a node: two if the machine has more cores
 /// than its nodes need, otherwise one.
-fn threads_beside_nodes() -> usize {
+fn auxiliary_thread_count() -> usize {
     match std::thread::available_parallelism().map_or(1, usize::from) {
         ..=2 => 1,
         _ => 2,
@@ -166,16 +166,16 @@ fn threads_beside_nodes() -> usize {
 /// # Errors
 ///
 /// Fails if the options are invalid or threads cannot be spawned.
-pub fn in_foreground<T, F: Future<Output = T>>(
+pub fn run_in_foreground<T, F: Future<Output = T>>(
     options: &RunOptions,
     work: impl FnOnce(Pin<Box<dyn Future<Output = ()> + Send>>) -> F,
 ) -> Result<T, Failure> {
-    folder::keep_files_private();
+    folder::restrict_umask();
     start_logging(options)?;
-    end_at_faults();
-    runtime(Some(threads_beside_nodes())).and_then(|runtime| {
+    exit_on_panic();
+    runtime(Some(auxiliary_thread_count())).and_then(|runtime| {
         runtime.block_on(async {
-            let stop = told_to_stop(options.stop_at_end_of_input);
+            let stop = shutdown_signal(options.stop_at_end_of_input);
             let stop = stop.map_err(|error| Failure::system(&error))?;
             let stop = async move {
                 let why = stop.await;
@@ -187,7 +187,9 @@ pub fn in_foreground<T, F: Future<Output = T>>(
 }
 
 /// Returns a future that resolves with the reason when the process is asked to stop.
-pub(super) fn told_to_stop(end_of_input: bool) -> io::Result<impl Future<Output = &'static str>> {
+pub(super) fn shutdown_signal(
+    end_of_input: bool,
+) -> io::Result<impl Future<Output = &'static str>> {
     // Register before anything else starts, so that no early signal is lost.
     let mut terminate = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
@@ -203,7 +205,7 @@ pub(super) fn told_to_stop(end_of_input: bool) -> io::Result<impl Future<Output 
         });
         let input_ended = pin!(async {
             match end_of_input {
-                true => end_of_standard_input().await,
+                true => wait_for_stdin_eof().await,
                 false => std::future::pending().await,
             }
             "the end of standard input"
@@ -214,7 +216,7 @@ pub(super) fn told_to_stop(end_of_input: bool) -> io::Result<impl Future<Output 
 }
 
 /// Completes when standard input reaches EOF, meaning that the process at the other end has exited.
-async fn end_of_standard_input() {
+async fn wait_for_stdin_eof() {
     let (ended, input) = tokio::sync::oneshot::channel();
     // Use a separate thread, because a blocking read would prevent runtime shutdown.
     let reader = std::thread::Builder::new().name("input".to_owned()).spawn(move || {

@@ -3,11 +3,11 @@
 use std::io::{self, Write};
 
 use super::json_output::{self, json_progress};
-use super::name::as_called;
+use super::name::adapt_to_invocation;
 
 /// Prints a line to standard output, ignoring write errors.
 pub fn say(line: &str) {
-    let line = as_called(line);
+    let line = adapt_to_invocation(line);
     let line = if json_output::is_selected() { json_progress(&line) } else { line };
     let mut out = io::stdout().lock();
     let _ = writeln!(out, "{line}").and_then(|()| out.flush());

@@ -25,7 +25,8 @@ use crate::config::NodeConfig;
 use crate::daemon::DaemonError;
 use crate::explain::{Explain, Explanation};
 use crate::founding::{
-    CONFIG_FILE, FOUNDED_FILE, FOUNDING_FILE, Founded, Founding, FoundingError, Plan,
+    BOOTSTRAP_DONE_FILE, BootstrapConfig, BootstrapError, CONFIG_FILE, FOUNDING_FILE, NewCluster,
+    Plan,
 };
 use crate::identity::{
     Authority, ClusterId, Identity, IdentityError, NewKey, SigningRequest, Validity, principal_of,
@@ -105,13 +106,13 @@ fn configurations() -> Vec<Explanation> {
     all
 }
 
-fn foundings(founded: &Founded) -> Vec<Explanation> {
+fn foundings(founded: &NewCluster) -> Vec<Explanation> {
     let founding = founded.founding.to_toml();
     let members = &founding[founding.find("[[members]]").unwrap()..];
     let mut all = of_changes(
         &founding,
         &[("node = 2", "node = 7"), ("cluster = \"", "cluster = \"0"), (members, "members = []")],
-        Founding::parse,
+        BootstrapConfig::parse,
     );
     all.extend(of_changes(
         &joined().to_toml(),
@@ -122,7 +123,8 @@ fn foundings(founded: &Founded) -> Vec<Explanation> {
     fs::write(folder.path().join("something"), "").unwrap();
     all.push(founded.write(folder.path()).unwrap_err().explain());
     all.push(
-        FoundingError::Folder { path: "/srv/a node".into(), error: Errno::ACCESS.into() }.explain(),
+        BootstrapError::Folder { path: "/srv/a node".into(), error: Errno::ACCESS.into() }
+            .explain(),
     );
     all
 }
@@ -134,7 +136,7 @@ fn joined() -> JoinedRecord {
 }
 
 /// Returns the errors for data directories with mismatched files.
-fn setups(founded: &Founded) -> Vec<Explanation> {
+fn setups(founded: &NewCluster) -> Vec<Explanation> {
     let refused = |node: &str, file: &str, text: String| {
         let out = tempfile::tempdir().unwrap();
         founded.write(out.path()).unwrap();
@@ -152,15 +154,19 @@ fn setups(founded: &Founded) -> Vec<Explanation> {
         refused(
             "node-1",
             FOUNDING_FILE,
-            Founding { cluster: ClusterId(7), ..founding() }.to_toml(),
+            BootstrapConfig { cluster: ClusterId(7), ..founding() }.to_toml(),
         ),
-        refused("node-2", FOUNDING_FILE, Founding { members: alone, ..founding() }.to_toml()),
-        refused("node-1", FOUNDED_FILE, String::new()),
+        refused(
+            "node-2",
+            FOUNDING_FILE,
+            BootstrapConfig { members: alone, ..founding() }.to_toml(),
+        ),
+        refused("node-1", BOOTSTRAP_DONE_FILE, String::new()),
         refused("node-1", JOINED_FILE, joined().to_toml()),
     ]
 }
 
-fn identities(founded: &Founded) -> Vec<Explanation> {
+fn identities(founded: &NewCluster) -> Vec<Explanation> {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("a node.identity");
     let (_, identity) = &founded.nodes[0];
@@ -247,9 +253,9 @@ fn recoveries() -> Vec<Explanation> {
     let errors = [
         RecoveryError::Folder { path: "/srv/a node".into(), error: Errno::NOSPC.into() },
         RecoveryError::Unfinished { folder: "/srv/a node".into() },
-        RecoveryError::Doubtful { folder: "/srv/a node".into(), finding },
+        RecoveryError::UnreliableData { folder: "/srv/a node".into(), finding },
         RecoveryError::Nothing { what: "its log has nothing yet".into() },
-        RecoveryError::Unsuitable {
+        RecoveryError::Inconsistent {
             what: tr!("{file} is of node {node} itself", file = "/srv/a node", node = 1),
         },
         RecoveryError::Behind { own: Some(at(5)), node: 2, other: at(9) },
@@ -355,7 +361,7 @@ fn commands() -> Vec<Explanation> {
         listen(io::Error::other(name)),
         Failure::ended("this node has stopped".into()),
         Failure::system(&Errno::ACCESS.into()),
-        Failure::fault(),
+        Failure::panicked(),
     ];
     failures.into_iter().map(|failure| failure.explanation).collect()
 }
@@ -384,7 +390,7 @@ fn every_failure_is_translated_when_it_is_printed() {
 fn assert_all_translated() {
     let plan = Plan::parse(PLAN, Path::new("plan.toml")).unwrap();
     let valid = Validity::lasting(SystemClock.now_ms());
-    let founded = Founded::from_plan(&plan, valid, &mut rand::rng()).unwrap();
+    let founded = NewCluster::from_plan(&plan, valid, &mut rand::rng()).unwrap();
     let all: Vec<Explanation> = [
         configurations(),
         foundings(&founded),

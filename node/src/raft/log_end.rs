@@ -11,7 +11,7 @@ use super::stored::stamp;
 use super::{Member, NodeId, Payload, Types};
 
 /// Batch size for reading the log backwards. At most 16 MiB if every entry has the maximum size.
-const LOOK_BACK_ENTRIES: u64 = 64;
+const SCAN_BATCH_ENTRIES: u64 = 64;
 
 #[derive(Default)]
 pub(crate) struct LogEnd {
@@ -23,7 +23,7 @@ pub(crate) struct LogEnd {
 
 /// Reads the log backwards until it finds both a timestamp and a membership. Membership entries are
 /// rare, so this usually reads the whole log, which is in memory once opened.
-pub(crate) async fn look_back<RT: AsyncRuntime, L: RaftLogStorage<Types<RT>>>(
+pub(crate) async fn scan_log_backwards<RT: AsyncRuntime, L: RaftLogStorage<Types<RT>>>(
     log: &mut L,
 ) -> io::Result<LogEnd> {
     let mut end = LogEnd::default();
@@ -33,7 +33,7 @@ pub(crate) async fn look_back<RT: AsyncRuntime, L: RaftLogStorage<Types<RT>>>(
     let first = state.last_purged_log_id.map_or(0, |id| id.index + 1);
     let mut to = state.last_log_id.map_or(0, |id| id.index + 1);
     while to > first && (stamped.is_none() || end.members.is_none()) {
-        let from = to.saturating_sub(LOOK_BACK_ENTRIES).max(first);
+        let from = to.saturating_sub(SCAN_BATCH_ENTRIES).max(first);
         for entry in reader.try_get_log_entries(from..to).await?.iter().rev() {
             stamped = stamped.or_else(|| stamp(&entry.payload));
             if let (Payload::Membership(members), None) = (&entry.payload, &end.members) {

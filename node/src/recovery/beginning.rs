@@ -26,10 +26,10 @@ use crate::seams::{Disk, RealDisk};
 use crate::storage::{DiskIdentity, FileLog, LogSettings, SnapshotStore, StorageError};
 
 /// The first feature level at which the state tracks erased customers.
-const ERASES_SINCE: u32 = 3;
+const ERASURE_SINCE_LEVEL: u32 = 3;
 
 /// A single-node log that continues from an existing state.
-pub(crate) struct FirstLog<'a> {
+pub(crate) struct InitialLog<'a> {
     /// The last entry applied to the state.
     pub at: LogId,
     /// A term greater than all known terms.
@@ -38,14 +38,14 @@ pub(crate) struct FirstLog<'a> {
     pub address: &'a str,
 }
 
-impl FirstLog<'_> {
+impl InitialLog<'_> {
     /// Returns the metadata for a snapshot of the state, with this node as the only member.
     pub fn meta(&self) -> Result<SnapshotMeta, RecoveryError> {
         let DiskIdentity { node, incarnation, ref site, .. } = *self.marker;
         let member = Member { address: self.address.to_owned(), site: site.clone(), incarnation };
         let members = BTreeMap::from([(node, member)]);
         let membership = Membership::new(vec![[node].into()], members)
-            .map_err(|error| RecoveryError::Unsuitable { what: error.to_string() })?;
+            .map_err(|error| RecoveryError::Inconsistent { what: error.to_string() })?;
         Ok(SnapshotMeta {
             last_log_id: Some(self.at),
             last_membership: StoredMembership::new(Some(self.at), membership),
@@ -97,12 +97,16 @@ impl Beginning<'_> {
     ///
     /// # Errors
     ///
-    /// Returns [`RecoveryError::Storage`] if writing fails, or `Unsuitable` if a name is invalid.
+    /// Returns [`RecoveryError::Storage`] if writing fails, or `Inconsistent` if a name is invalid.
     pub async fn write(self, disk: &RealDisk) -> Result<(), RecoveryError> {
         let commands = self.first_commands()?;
         self.centre.leave_out_numbers();
-        let first =
-            FirstLog { at: self.at, term: self.term, marker: &self.marker, address: &self.address };
+        let first = InitialLog {
+            at: self.at,
+            term: self.term,
+            marker: &self.marker,
+            address: &self.address,
+        };
         let snapshot = {
             let frozen = self.centre.snapshot();
             let (disk, meta) = (Arc::new(disk.clone()), first.meta()?);
@@ -128,7 +132,7 @@ impl Beginning<'_> {
     /// Encodes the first entry.
     fn first_commands(&self) -> Result<Vec<u8>, RecoveryError> {
         let DiskIdentity { node, incarnation, ref site, .. } = self.marker;
-        let unsuitable = |refusal: acd::rejection::Rejection| RecoveryError::Unsuitable {
+        let unsuitable = |refusal: acd::rejection::Rejection| RecoveryError::Inconsistent {
             what: refusal.to_string(),
         };
         let command = ClusterCommand::Recovered {
@@ -143,7 +147,8 @@ impl Beginning<'_> {
         let mut submission = Submission::new(principal, command.into());
         submission.reason = Some(self.reason.clone());
         let mut submissions = vec![encode_submission(&submission)];
-        if let Some(key) = self.erased.key.filter(|_| self.centre.version() >= ERASES_SINCE) {
+        if let Some(key) = self.erased.key.filter(|_| self.centre.version() >= ERASURE_SINCE_LEVEL)
+        {
             let ErasedList { customers, recordings, .. } = &self.erased;
             let customers: Vec<u128> = customers.keys().copied().collect();
             let known = self.centre.erasures().iter().flat_map(|erasure| &erasure.recordings);

@@ -25,7 +25,7 @@ pub enum RecoveryError {
         folder: PathBuf,
     },
     /// The data is unreliable.
-    Doubtful {
+    UnreliableData {
         folder: String,
         finding: Box<Finding>,
     },
@@ -34,7 +34,7 @@ pub enum RecoveryError {
         what: String,
     },
     /// An argument or the data found is inconsistent with the cluster.
-    Unsuitable {
+    Inconsistent {
         what: String,
     },
     /// Another survivor has a more recent log.
@@ -85,7 +85,7 @@ impl Explain for RecoveryError {
                 tr!("a recovery was begun in {file} and is not over", file = folder.display()),
                 "run the same `quorumcall-node recover … --yes` again: it finishes what was begun",
             ),
-            Self::Doubtful { folder, finding } => Explanation::new(
+            Self::UnreliableData { folder, finding } => Explanation::new(
                 "E-RECOVER-DOUBTFUL",
                 tr!("nothing is recovered from {file}", file = folder),
                 format!("{} ({}): {}", finding.part, finding.code, finding.why),
@@ -97,7 +97,7 @@ impl Explain for RecoveryError {
                 what.clone(),
                 "name the folder of a node that was a member; or restore a backup",
             ),
-            Self::Unsuitable { what } => Explanation::new(
+            Self::Inconsistent { what } => Explanation::new(
                 "E-RECOVER-UNSUITABLE",
                 "the cluster does not start again",
                 what.clone(),

@@ -33,12 +33,12 @@ mod swap;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use beginning::{Beginning, FirstLog, write_snapshot};
+pub(crate) use beginning::{Beginning, InitialLog, write_snapshot};
 pub use error::RecoveryError;
 pub use plan::{Plan, Survivor};
 pub use recover::{Recovered, finish, recover};
 pub use report::{
     Finding, LogPosition, LogReport, MemberReport, Range, RecordReport, Report, VoteReport,
 };
-pub use survey::{Survey, survey};
+pub use survey::{DirInspection, survey};
 pub use swap::is_unfinished;

@@ -2,7 +2,7 @@
 
 use super::RecoveryError;
 use super::report::{Finding, LogPosition, MemberReport, Range, Report};
-use super::survey::Survey;
+use super::survey::DirInspection;
 use language::tr;
 
 /// A surviving node other than the one being recovered from.
@@ -45,13 +45,13 @@ impl Plan {
     ///
     /// # Errors
     ///
-    /// Returns [`RecoveryError::Doubtful`], [`RecoveryError::Nothing`], [`RecoveryError::Behind`],
-    /// [`RecoveryError::Quorum`] or [`RecoveryError::Unsuitable`].
-    pub fn make(survey: &Survey, others: &[Report]) -> Result<Self, RecoveryError> {
+    /// Returns [`RecoveryError::UnreliableData`], [`RecoveryError::Nothing`], [`RecoveryError::Behind`],
+    /// [`RecoveryError::Quorum`] or [`RecoveryError::Inconsistent`].
+    pub fn make(survey: &DirInspection, others: &[Report]) -> Result<Self, RecoveryError> {
         let own = &survey.report;
         if let Some(doubt) = own.doubt() {
             let (folder, finding) = (own.folder.clone(), Box::new(doubt.clone()));
-            return Err(RecoveryError::Doubtful { folder, finding });
+            return Err(RecoveryError::UnreliableData { folder, finding });
         }
         let nothing = |what: &str| RecoveryError::Nothing { what: what.to_owned() };
         let node = own.node.ok_or_else(|| nothing("the folder has no marker"))?;
@@ -62,7 +62,7 @@ impl Plan {
         }
         if !own.members.iter().any(|member| member.node == node) {
             let what = tr!("node {node} is no member by its own log: it was removed", node);
-            return Err(RecoveryError::Unsuitable { what });
+            return Err(RecoveryError::Inconsistent { what });
         }
         let mut terms = vec![last.term];
         terms.extend(own.vote.map(|vote| vote.term));
@@ -70,14 +70,14 @@ impl Plan {
         let mut committed = own.committed();
         let mut standings = Vec::new();
         for other in others {
-            let standing = compare(own, node, other)?;
+            let standing = check_survivor(own, node, other)?;
             if let Some(theirs) = standing.last.filter(|theirs| *theirs > last) {
                 let (own, node) = (Some(last), standing.node);
                 return Err(RecoveryError::Behind { own, node, other: theirs });
             }
             if survivors.contains(&standing.node) {
                 let what = format!("node {} is named twice", standing.node);
-                return Err(RecoveryError::Unsuitable { what });
+                return Err(RecoveryError::Inconsistent { what });
             }
             terms.extend(other.vote.map(|vote| vote.term));
             terms.extend(standing.last.map(|last| last.term));
@@ -127,8 +127,8 @@ impl Plan {
 }
 
 /// Checks that a survivor belongs to the same epoch of the same cluster.
-fn compare(own: &Report, node: u64, other: &Report) -> Result<Survivor, RecoveryError> {
-    let unsuitable = |what: String| RecoveryError::Unsuitable { what };
+fn check_survivor(own: &Report, node: u64, other: &Report) -> Result<Survivor, RecoveryError> {
+    let unsuitable = |what: String| RecoveryError::Inconsistent { what };
     let file = &other.folder;
     let Some(number) = other.node.filter(|_| other.cluster == own.cluster) else {
         return Err(unsuitable(tr!("{file} is no folder of this cluster", file)));

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use acd::text::Label;
 
 use super::plan::Plan;
-use super::survey::Survey;
+use super::survey::DirInspection;
 use super::{Beginning, RecoveryError, swap};
 use crate::replica::Replay;
 use crate::seams::RealDisk;
@@ -32,7 +32,7 @@ pub struct Recovered {
 ///
 /// Returns a [`RecoveryError`] if the data is incomplete or cannot be written.
 pub async fn recover(
-    mut survey: Survey,
+    mut survey: DirInspection,
     plan: &Plan,
     reason: Label,
     chance: (u128, u64),

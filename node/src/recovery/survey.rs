@@ -14,7 +14,7 @@ use crate::identity::{Authority, Identity, IdentityError};
 use crate::replica::Replay;
 use crate::seams::RealDisk;
 use crate::storage::log::{Contents, Held};
-use crate::storage::records::{OLD_INDEX_FOLDER, RecordStore, SORTED_FOLDER};
+use crate::storage::records::{OLD_INDEX_DIR, RecordStore, SORTED_INDEX_DIR};
 use crate::storage::{DiskIdentity, SnapshotStore, StorageError};
 
 /// A certificate that expires within this many seconds (7 days) is reported as a finding.
@@ -22,7 +22,7 @@ const CERTIFICATE_LEFT_MIN_S: u64 = 7 * 86_400;
 
 /// An inspected data directory and its report. No node can start on the directory while this value
 /// exists.
-pub struct Survey {
+pub struct DirInspection {
     pub report: Report,
     pub data: PathBuf,
     /// The node's `node.toml`, if readable.
@@ -42,7 +42,7 @@ pub struct Survey {
 ///
 /// Returns `StorageError::LogInUse` if a node is running on the directory, or `StorageError::Io` if
 /// it cannot be read. All other problems appear in the report.
-pub fn survey(folder: &Path, now_ms: u64) -> Result<Survey, StorageError> {
+pub fn survey(folder: &Path, now_ms: u64) -> Result<DirInspection, StorageError> {
     let mut findings = Findings::default();
     let config = findings.take("config", NodeConfig::load(&folder.join(CONFIG_FILE)));
     let data = config.as_ref().map_or_else(|| folder.to_owned(), |config| config.data.clone());
@@ -67,7 +67,7 @@ pub fn survey(folder: &Path, now_ms: u64) -> Result<Survey, StorageError> {
                 "it says node {node} at {site}, node.toml node {} at {}",
                 config.node.0, config.site
             );
-            let other = StorageError::MarkerOfAnother { file: "marker".into(), what };
+            let other = StorageError::ForeignMarker { file: "marker".into(), what };
             findings.0.push(Finding::new("marker", other.explain(), true));
         }
     }
@@ -87,14 +87,14 @@ pub fn survey(folder: &Path, now_ms: u64) -> Result<Survey, StorageError> {
     }
     let replay = replay(&disk, log.as_ref(), &mut report, &mut findings)?;
     if let Some(replay) = &replay {
-        describe(replay, &mut report);
+        describe_replay(replay, &mut report);
     }
-    look_at_records(&disk, &mut report, &mut findings)?;
-    look_at_secrets(folder, marker.as_ref(), now_ms, &mut report, &mut findings);
+    inspect_records(&disk, &mut report, &mut findings)?;
+    inspect_secrets(folder, marker.as_ref(), now_ms, &mut report, &mut findings);
     report.islands = island_epochs(&data);
     findings.0.sort_by_key(|finding| !finding.state_in_doubt);
     report.findings = findings.0;
-    Ok(Survey { report, data, config, marker, replay, _held: held })
+    Ok(DirInspection { report, data, config, marker, replay, _held: held })
 }
 
 /// Returns the hexadecimal epochs of the islands in a data directory.
@@ -203,7 +203,7 @@ fn replay(
     Ok(Some(replay))
 }
 
-fn describe(replay: &Replay, report: &mut Report) {
+fn describe_replay(replay: &Replay, report: &mut Report) {
     let centre = replay.centre();
     report.applied = replay.applied().map(|id| id.index);
     report.state_hash = Some(format!("{:032x}", centre.state_hash()));
@@ -224,7 +224,7 @@ fn describe(replay: &Replay, report: &mut Report) {
         .collect();
 }
 
-fn look_at_records(
+fn inspect_records(
     disk: &RealDisk,
     report: &mut Report,
     findings: &mut Findings,
@@ -245,7 +245,7 @@ fn look_at_records(
         covers: first.zip(last).map(|(first, last)| Range { from: first.from, to: last.to }),
         missing: looked.missing.iter().map(range).chain(behind).collect(),
         indexed: looked.segments.is_empty()
-            || [SORTED_FOLDER, OLD_INDEX_FOLDER].iter().any(|at| disk.root().join(at).is_dir()),
+            || [SORTED_INDEX_DIR, OLD_INDEX_DIR].iter().any(|at| disk.root().join(at).is_dir()),
     });
     for missing in &looked.missing {
         let (from, to) = (*missing.start(), *missing.end());
@@ -269,7 +269,7 @@ fn look_at_records(
     Ok(())
 }
 
-fn look_at_secrets(
+fn inspect_secrets(
     folder: &Path,
     marker: Option<&DiskIdentity>,
     now_ms: u64,
@@ -302,7 +302,7 @@ fn look_at_secrets(
                 identity.principal(),
                 identity.cluster()
             );
-            let other = StorageError::MarkerOfAnother { file: "marker".into(), what };
+            let other = StorageError::ForeignMarker { file: "marker".into(), what };
             findings.0.push(Finding::new("identity", other.explain(), false));
         }
     }
@@ -315,7 +315,7 @@ fn look_at_secrets(
         && authority.cluster().0 != marker.cluster
     {
         let what = format!("authority.pem is of cluster {}", authority.cluster());
-        let other = StorageError::MarkerOfAnother { file: "marker".into(), what };
+        let other = StorageError::ForeignMarker { file: "marker".into(), what };
         findings.0.push(Finding::new("authority", other.explain(), false));
     }
 }

@@ -21,44 +21,44 @@ use super::RecoveryError;
 use crate::identity::write_private;
 use crate::seams::RealDisk;
 use crate::storage::disk_identity::MARKER;
-use crate::storage::log::{LOG_FOLDER, MARK};
-use crate::storage::records::RECORD_FOLDER;
-use crate::storage::snapshots::SNAPSHOT_FOLDER;
+use crate::storage::log::{LOG_DIR, MARK};
+use crate::storage::records::RECORD_DIR;
+use crate::storage::snapshots::SNAPSHOT_DIR;
 use language::tr;
 
 /// The subdirectory that holds an unfinished recovery.
-const RECOVERY: &str = "recovery";
-const NEW: &str = "new";
-const READY: &str = "ready";
+const RECOVERY_DIR: &str = "recovery";
+const STAGING_DIR: &str = "new";
+const READY_FILE: &str = "ready";
 /// The parts replaced between removing the old marker and installing the new one.
-const PARTS: [&str; 3] = [LOG_FOLDER, MARK, SNAPSHOT_FOLDER];
+const PARTS: [&str; 3] = [LOG_DIR, MARK, SNAPSHOT_DIR];
 /// Maximum length of a directory name, in bytes.
 const NAME_BYTES_MAX: usize = 255;
 
 /// Returns whether the data directory has an unfinished swap.
 pub fn is_unfinished(data: &Path) -> bool {
-    data.join(RECOVERY).join(READY).exists()
+    data.join(RECOVERY_DIR).join(READY_FILE).exists()
 }
 
 pub(super) fn unfinished(data: &Path) -> RecoveryError {
     RecoveryError::Unfinished { folder: data.to_owned() }
 }
 
-fn failed(path: &Path) -> impl FnOnce(io::Error) -> RecoveryError {
+fn map_io_error(path: &Path) -> impl FnOnce(io::Error) -> RecoveryError {
     let path = path.to_owned();
     move |error| RecoveryError::Folder { path, error }
 }
 
 /// Checks that the parts can be swapped by renaming. A rename fails across file systems, and would
 /// move a symlink instead of its target.
-fn check_places(data: &Path) -> Result<(), RecoveryError> {
-    let here = fs::metadata(data).map_err(failed(data))?.dev();
-    for part in PARTS.into_iter().chain([MARKER, RECORD_FOLDER, RECOVERY]) {
+fn check_swappable(data: &Path) -> Result<(), RecoveryError> {
+    let here = fs::metadata(data).map_err(map_io_error(data))?.dev();
+    for part in PARTS.into_iter().chain([MARKER, RECORD_DIR, RECOVERY_DIR]) {
         let path = data.join(part);
         let found = match fs::symlink_metadata(&path) {
             Ok(found) => found,
             Err(error) if error.kind() == ErrorKind::NotFound => continue,
-            Err(error) => return Err(failed(&path)(error)),
+            Err(error) => return Err(map_io_error(&path)(error)),
         };
         let what = match (found.is_symlink(), found.dev() == here) {
             (true, _) => tr!("is a symbolic link"),
@@ -71,7 +71,7 @@ fn check_places(data: &Path) -> Result<(), RecoveryError> {
             file = path.display(),
             what
         );
-        return Err(RecoveryError::Unsuitable { what });
+        return Err(RecoveryError::Inconsistent { what });
     }
     Ok(())
 }
@@ -79,26 +79,28 @@ fn check_places(data: &Path) -> Result<(), RecoveryError> {
 /// Removes leftovers of an earlier attempt and returns a disk for staging the new parts. Fails if
 /// they could not be swapped with the old ones.
 pub(super) fn begin(data: &Path) -> Result<RealDisk, RecoveryError> {
-    check_places(data)?;
-    let folder = data.join(RECOVERY);
+    check_swappable(data)?;
+    let folder = data.join(RECOVERY_DIR);
     match fs::remove_dir_all(&folder) {
-        Err(error) if error.kind() != ErrorKind::NotFound => return Err(failed(&folder)(error)),
+        Err(error) if error.kind() != ErrorKind::NotFound => {
+            return Err(map_io_error(&folder)(error));
+        }
         _ => {}
     }
-    let new = folder.join(NEW);
-    fs::create_dir_all(&new).map_err(failed(&new))?;
+    let new = folder.join(STAGING_DIR);
+    fs::create_dir_all(&new).map_err(map_io_error(&new))?;
     Ok(RealDisk::new(new))
 }
 
 /// Commits the recovery by marking the staged parts as complete. `aside` names the directory for
 /// the old parts.
 pub(super) fn ready(data: &Path, aside: &str) -> Result<(), RecoveryError> {
-    check_places(data)?;
-    let new = data.join(RECOVERY).join(NEW);
-    for folder in [&new, &data.join(RECOVERY), &data.to_owned()] {
+    check_swappable(data)?;
+    let new = data.join(RECOVERY_DIR).join(STAGING_DIR);
+    for folder in [&new, &data.join(RECOVERY_DIR), &data.to_owned()] {
         sync(folder)?;
     }
-    Ok(write_private(&data.join(RECOVERY).join(READY), aside.as_bytes())?)
+    Ok(write_private(&data.join(RECOVERY_DIR).join(READY_FILE), aside.as_bytes())?)
 }
 
 /// Swaps the parts, or resumes an interrupted swap. Returns the directory holding the old parts.
@@ -116,58 +118,58 @@ pub(super) struct Change {
 
 impl Change {
     pub(super) fn of(data: &Path) -> Result<Self, RecoveryError> {
-        let ready = data.join(RECOVERY).join(READY);
-        let name = fs::read_to_string(&ready).map_err(failed(&ready))?;
+        let ready = data.join(RECOVERY_DIR).join(READY_FILE);
+        let name = fs::read_to_string(&ready).map_err(map_io_error(&ready))?;
         let is_name = !name.is_empty()
             && name.len() <= NAME_BYTES_MAX
             && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
         if !is_name {
             let error = io::Error::new(ErrorKind::InvalidData, "it does not name a folder");
-            return Err(failed(&ready)(error));
+            return Err(map_io_error(&ready)(error));
         }
         Ok(Self { data: data.to_owned(), aside: data.join(name) })
     }
 
-    fn new_part(&self, part: &str) -> PathBuf {
-        self.data.join(RECOVERY).join(NEW).join(part)
+    fn staged_path(&self, part: &str) -> PathBuf {
+        self.data.join(RECOVERY_DIR).join(STAGING_DIR).join(part)
     }
 
     /// Durably performs the next step. Returns `false` if no step is left.
     pub(super) fn step(&mut self) -> Result<bool, RecoveryError> {
         if !self.aside.is_dir() {
-            fs::create_dir(&self.aside).map_err(failed(&self.aside))?;
+            fs::create_dir(&self.aside).map_err(map_io_error(&self.aside))?;
             return self.done(&[]);
         }
-        let marker = self.new_part(MARKER);
+        let marker = self.staged_path(MARKER);
         if marker.exists() {
             if self.move_aside(MARKER)? {
                 return Ok(true);
             }
             for part in PARTS {
-                if self.new_part(part).exists() {
+                if self.staged_path(part).exists() {
                     return match self.move_aside(part)? {
                         true => Ok(true),
-                        false => self.place(part),
+                        false => self.install_part(part),
                     };
                 }
             }
-            return match self.place_records()? {
+            return match self.install_next_record_file()? {
                 true => Ok(true),
-                false => self.place(MARKER),
+                false => self.install_part(MARKER),
             };
         }
-        let folder = self.data.join(RECOVERY);
+        let folder = self.data.join(RECOVERY_DIR);
         if !folder.exists() {
             return Ok(false);
         }
-        let ready = folder.join(READY);
+        let ready = folder.join(READY_FILE);
         match fs::remove_file(&ready) {
             Err(error) if error.kind() != ErrorKind::NotFound => {
-                return Err(failed(&ready)(error));
+                return Err(map_io_error(&ready)(error));
             }
             _ => {}
         }
-        fs::remove_dir_all(&folder).map_err(failed(&folder))?;
+        fs::remove_dir_all(&folder).map_err(map_io_error(&folder))?;
         self.done(&[])
     }
 
@@ -178,30 +180,31 @@ impl Change {
         if !old.exists() {
             return Ok(false);
         }
-        fs::rename(&old, &to).map_err(failed(&old))?;
+        fs::rename(&old, &to).map_err(map_io_error(&old))?;
         self.done(&[&self.aside])
     }
 
-    fn place(&self, part: &str) -> Result<bool, RecoveryError> {
-        let new = self.new_part(part);
-        fs::rename(&new, self.data.join(part)).map_err(failed(&new))?;
-        self.done(&[&self.data.join(RECOVERY).join(NEW)])
+    fn install_part(&self, part: &str) -> Result<bool, RecoveryError> {
+        let new = self.staged_path(part);
+        fs::rename(&new, self.data.join(part)).map_err(map_io_error(&new))?;
+        self.done(&[&self.data.join(RECOVERY_DIR).join(STAGING_DIR)])
     }
 
     /// Moves the next staged record file into the records directory. Returns `false` if none is
     /// left.
-    fn place_records(&self) -> Result<bool, RecoveryError> {
-        let new = self.new_part(RECORD_FOLDER);
+    fn install_next_record_file(&self) -> Result<bool, RecoveryError> {
+        let new = self.staged_path(RECORD_DIR);
         let mut files = match fs::read_dir(&new) {
             Ok(files) => files,
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(false),
-            Err(error) => return Err(failed(&new)(error)),
+            Err(error) => return Err(map_io_error(&new)(error)),
         };
         let Some(file) = files.next() else { return Ok(false) };
-        let file = file.map_err(failed(&new))?;
-        let records = self.data.join(RECORD_FOLDER);
-        fs::create_dir_all(&records).map_err(failed(&records))?;
-        fs::rename(file.path(), records.join(file.file_name())).map_err(failed(&file.path()))?;
+        let file = file.map_err(map_io_error(&new))?;
+        let records = self.data.join(RECORD_DIR);
+        fs::create_dir_all(&records).map_err(map_io_error(&records))?;
+        fs::rename(file.path(), records.join(file.file_name()))
+            .map_err(map_io_error(&file.path()))?;
         self.done(&[&records, &new])
     }
 
@@ -215,5 +218,5 @@ impl Change {
 }
 
 fn sync(folder: &Path) -> Result<(), RecoveryError> {
-    File::open(folder).and_then(|folder| folder.sync_all()).map_err(failed(folder))
+    File::open(folder).and_then(|folder| folder.sync_all()).map_err(map_io_error(folder))
 }

@@ -21,7 +21,7 @@ use test_support::principal;
 
 use super::*;
 use crate::config::Profile;
-use crate::founding::{Founded, Plan as FoundingPlan, PlannedNode};
+use crate::founding::{NewCluster, Plan as FoundingPlan, PlannedNode};
 use crate::identity::Validity;
 use crate::raft::{
     Entry, EntryBytes, LeaderId, LogId, Member, Membership, Payload, SnapshotMeta,
@@ -38,7 +38,7 @@ const MORNING: u64 = 1_780_000_000_000;
 struct World {
     _folder: tempfile::TempDir,
     root: PathBuf,
-    founded: Founded,
+    founded: NewCluster,
 }
 
 fn submission(by: &str, command: impl Into<Command>) -> Vec<u8> {
@@ -68,7 +68,7 @@ impl World {
         };
         let validity = Validity { not_before_ms: 0, not_after_ms: 2 * NOW_MS };
         let founded =
-            Founded::from_plan(&plan, validity, &mut StdRng::seed_from_u64(seed)).unwrap();
+            NewCluster::from_plan(&plan, validity, &mut StdRng::seed_from_u64(seed)).unwrap();
         founded.write(&root).unwrap();
         Self { _folder: folder, root, founded }
     }
@@ -169,7 +169,7 @@ impl World {
         writer.finish().unwrap();
     }
 
-    fn look(&self, node: u64) -> Survey {
+    fn look(&self, node: u64) -> DirInspection {
         survey(&self.node(node), NOW_MS).unwrap()
     }
 
@@ -332,7 +332,7 @@ async fn survivor_with_older_log_is_rejected() {
     world.live(1, 40, 30).await;
     world.live(2, 41, 30).await;
     // Two of five voters are not a quorum.
-    let five = |mut survey: Survey| {
+    let five = |mut survey: DirInspection| {
         for node in [4, 5] {
             let more = MemberReport { node, ..survey.report.members[0].clone() };
             survey.report.members.push(more);
@@ -371,16 +371,16 @@ async fn foreign_and_empty_disks_are_rejected() {
     world.live(1, 40, 30).await;
     other.live(2, 40, 30).await;
     let refused = Plan::make(&world.look(1), &other.reports(&[2])).unwrap_err();
-    assert!(matches!(refused, RecoveryError::Unsuitable { .. }), "{refused}");
+    assert!(matches!(refused, RecoveryError::Inconsistent { .. }), "{refused}");
     let itself = world.reports(&[1]);
     let refused = Plan::make(&world.look(1), &itself).unwrap_err();
-    assert!(matches!(refused, RecoveryError::Unsuitable { .. }), "{refused}");
+    assert!(matches!(refused, RecoveryError::Inconsistent { .. }), "{refused}");
     world.live(3, 0, 0).await;
     let refused = Plan::make(&world.look(3), &[]).unwrap_err();
     assert!(matches!(refused, RecoveryError::Nothing { .. }), "{refused}");
     flip(&only(&world.node(1).join("log"), ".wal"), 300);
     let refused = Plan::make(&world.look(1), &[]).unwrap_err();
-    assert!(matches!(refused, RecoveryError::Doubtful { .. }), "{refused}");
+    assert!(matches!(refused, RecoveryError::UnreliableData { .. }), "{refused}");
 }
 
 /// Returns whether the recovered disk marker is in place.
@@ -499,7 +499,7 @@ async fn symlinked_parts_are_rejected() {
     fs::rename(&log, &elsewhere).unwrap();
     std::os::unix::fs::symlink(&elsewhere, &log).unwrap();
     let refused = world.recover(1).await.unwrap_err();
-    assert!(matches!(refused, RecoveryError::Unsuitable { .. }), "{refused}");
+    assert!(matches!(refused, RecoveryError::Inconsistent { .. }), "{refused}");
     assert!(refused.to_string().contains("symbolic link"), "{refused}");
     assert!(!world.node(1).join("recovery").exists());
 }

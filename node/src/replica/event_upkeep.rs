@@ -15,9 +15,9 @@ use crate::storage::events::EventStore;
 use crate::storage::records::{Forgotten, LoggedRecord, RecordStore};
 
 /// Interval between checks for expired events and erased customers.
-const LOOK_EVERY: Duration = Duration::from_secs(60);
+const CHECK_INTERVAL: Duration = Duration::from_secs(60);
 /// Retry delay after a failed write, for example on a full disk.
-const RETRY_AFTER: Duration = Duration::from_secs(10);
+const RETRY_DELAY: Duration = Duration::from_secs(10);
 
 /// Flushes accumulated events and deletes expired ones, until the runtime shuts down.
 pub(crate) async fn keep_events<RT: AsyncRuntime>(state: State, events: Arc<EventStore>) {
@@ -30,10 +30,10 @@ pub(crate) async fn keep_events<RT: AsyncRuntime>(state: State, events: Arc<Even
             written
         });
         match kept.await {
-            Ok(Ok(())) => _ = RT::timeout(LOOK_EVERY, pin!(events.due())).await,
+            Ok(Ok(())) => _ = RT::timeout(CHECK_INTERVAL, pin!(events.due())).await,
             Ok(Err(error)) => {
                 tracing::warn!(%error, "events cannot be written now; they wait in memory");
-                RT::sleep(RETRY_AFTER).await;
+                RT::sleep(RETRY_DELAY).await;
             }
             // The runtime is shutting down.
             Err(_) => return,
@@ -53,25 +53,29 @@ pub(crate) async fn forget_events<RT: AsyncRuntime>(
     loop {
         let whom = Forgotten::by(state.view().centre());
         let begun = RT::Instant::now();
-        let is_whole = !records.is_index_lacking();
+        let is_whole = !records.is_index_incomplete();
         let again = is_whole && is_owed;
         let (there, known, recorded) = (events.clone(), state.clone(), records.clone());
         let step = move || {
             if again {
-                there.search_again()?;
+                there.restart_erasure_scan()?;
             }
-            there.forget_unknown(&whom, |contact| {
-                Ok(!is_whole || is_known(contact, &known, &recorded, &whom)?)
+            there.erase_with_orphans(&whom, |contact| {
+                Ok(!is_whole || is_contact_retained(contact, &known, &recorded, &whom)?)
             })
         };
         let pause = match RT::spawn_blocking(step).await {
             Ok(Ok(more)) => {
                 is_owed = !is_whole;
-                if more { RT::Instant::now().saturating_duration_since(begun) } else { LOOK_EVERY }
+                if more {
+                    RT::Instant::now().saturating_duration_since(begun)
+                } else {
+                    CHECK_INTERVAL
+                }
             }
             Ok(Err(error)) => {
                 tracing::warn!(%error, "erased customers cannot be taken out of the events now");
-                LOOK_EVERY
+                CHECK_INTERVAL
             }
             // The runtime is shutting down.
             Err(_) => return,
@@ -81,7 +85,7 @@ pub(crate) async fn forget_events<RT: AsyncRuntime>(
 }
 
 /// Returns whether a contact is live or has a record that is not being erased.
-fn is_known(
+fn is_contact_retained(
     contact: &ContactId,
     state: &State,
     records: &RecordStore,

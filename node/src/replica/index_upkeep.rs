@@ -9,14 +9,14 @@ use openraft_rt::{AsyncRuntime, Instant as _};
 use crate::storage::records::RecordStore;
 
 /// Retry delay after a failure, for example on a full disk.
-const RETRY_AFTER: Duration = Duration::from_secs(10);
+const RETRY_DELAY: Duration = Duration::from_secs(10);
 /// Time without a new segment after which index files are merged. On a busy day, a segment is
 /// written every few minutes.
-const QUIET_AFTER: Duration = Duration::from_secs(5);
+const QUIET_PERIOD: Duration = Duration::from_secs(5);
 
 /// Maintains the index until the runtime shuts down, using at most half a core in slices of a few
 /// milliseconds.
-pub(crate) async fn tend_index<RT: AsyncRuntime>(records: Arc<RecordStore>) {
+pub(crate) async fn maintain_index<RT: AsyncRuntime>(records: Arc<RecordStore>) {
     // Do not compete with startup for CPU.
     wait_for_quiet::<RT>(&records).await;
     loop {
@@ -32,7 +32,7 @@ pub(crate) async fn tend_index<RT: AsyncRuntime>(records: Arc<RecordStore>) {
             }
             Ok(Err(error)) => {
                 tracing::warn!(%error, "the record index cannot be tended now");
-                RT::sleep(RETRY_AFTER).await;
+                RT::sleep(RETRY_DELAY).await;
             }
             // The runtime is shutting down.
             Err(_) => return,
@@ -40,11 +40,11 @@ pub(crate) async fn tend_index<RT: AsyncRuntime>(records: Arc<RecordStore>) {
     }
 }
 
-/// Waits until maintenance is urgent or no segment has been written for [`QUIET_AFTER`]. Until
+/// Waits until maintenance is urgent or no segment has been written for [`QUIET_PERIOD`]. Until
 /// then, commands take priority for CPU.
 async fn wait_for_quiet<RT: AsyncRuntime>(records: &RecordStore) {
     while !records.must_tend() {
-        if RT::timeout(QUIET_AFTER, pin!(records.work())).await.is_err() {
+        if RT::timeout(QUIET_PERIOD, pin!(records.work())).await.is_err() {
             return;
         }
     }
@@ -59,7 +59,7 @@ mod tests {
     use super::*;
     use crate::seams::{Disk, RealDisk};
     use crate::storage::records::tests::contact;
-    use crate::storage::records::{LoggedRecord, SORTED_FOLDER, SortedIndex};
+    use crate::storage::records::{LoggedRecord, SORTED_INDEX_DIR, SortedIndex};
 
     #[tokio::test(start_paused = true)]
     async fn index_files_are_merged_when_idle_including_after_startup() {
@@ -72,17 +72,17 @@ mod tests {
             let logged = LoggedRecord { index, ordinal: 0, stamp: LogTime(index), record };
             records.write_segment(index..=index, vec![logged]).unwrap();
         };
-        let count_files = || disk.list(SORTED_FOLDER).unwrap().len() as u64;
+        let count_files = || disk.list(SORTED_INDEX_DIR).unwrap().len() as u64;
         // Enough files for one merge.
         (0..8).for_each(write);
-        let mut tending = pin!(tend_index::<TokioRuntime>(records.clone()));
+        let mut tending = pin!(maintain_index::<TokioRuntime>(records.clone()));
         for next in 8..10 {
-            let tended = TokioRuntime::timeout(QUIET_AFTER / 2, tending.as_mut()).await;
+            let tended = TokioRuntime::timeout(QUIET_PERIOD / 2, tending.as_mut()).await;
             assert!(tended.is_err());
             assert_eq!(count_files(), next);
             write(next);
         }
-        assert!(TokioRuntime::timeout(QUIET_AFTER * 2, tending.as_mut()).await.is_err());
+        assert!(TokioRuntime::timeout(QUIET_PERIOD * 2, tending.as_mut()).await.is_err());
         // The merge has started and takes real time, which the paused clock cannot skip.
         tokio::time::resume();
         let begun = TokioInstant::now();

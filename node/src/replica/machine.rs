@@ -18,7 +18,7 @@ use super::observer::{Applied, Observer};
 use super::pending::{PendingRecords, SegmentWriter};
 use super::snapshots::{Builder, Work};
 use super::state::{Halt, Inner, State, index};
-use crate::drill::DrillNews;
+use crate::drill::DrillTransition;
 use crate::raft::{
     Answers, Entry, EntryBytes, LeaderId, LogId, Payload, SnapshotMeta, StoredMembership, Types,
 };
@@ -30,7 +30,7 @@ use crate::storage::{Snapshot, SnapshotStore, StorageError};
 /// A lagging replica has megabytes to apply, and a single-threaded node must keep answering
 /// heartbeats. Yielding also lets clients get one entry's responses before the next is applied. 32
 /// KiB is about 180 commands, or 0.6 ms.
-const TURN_BYTES: u64 = 32 << 10;
+const YIELD_BYTES: u64 = 32 << 10;
 
 pub struct Parts {
     pub snapshots: Arc<SnapshotStore>,
@@ -46,20 +46,20 @@ pub struct Parts {
     pub snapshot_after_bytes: u64,
     pub snapshot_due: Arc<Notify>,
     /// Called when an entry affects log time.
-    pub time_news: Box<dyn Fn(TimeNews) + Send + Sync>,
+    pub time_news: Box<dyn Fn(LogTimeEvent) + Send + Sync>,
     /// Called when an entry affects a drill, before any later entry is applied.
-    pub drill_news: Box<dyn Fn(DrillNews) + Send + Sync>,
+    pub drill_news: Box<dyn Fn(DrillTransition) + Send + Sync>,
     /// Test hook that observes every state change.
     pub observer: Option<Arc<dyn Observer>>,
 }
 
 /// A notification about log time, derived from an entry.
 #[derive(Clone, Copy, Debug)]
-pub enum TimeNews {
+pub enum LogTimeEvent {
     Set(LogTime),
     /// This node has applied its first entry from this leader. The gap before the leader's term is
     /// already in the log, because a leader writes it first.
-    Led(LeaderId),
+    NewLeader(LeaderId),
 }
 
 /// Raft with this state machine.
@@ -93,11 +93,11 @@ impl Machine {
             },
         };
         #[cfg(any(debug_assertions, feature = "mutations"))]
-        let inner = mutated(inner, &parts);
+        let inner = inject_mutation(inner, &parts);
         if let Some(observer) = &parts.observer {
             observer.restored(inner.applied, inner.centre.state_hash());
         }
-        if let Some(news) = DrillNews::in_state(&inner.centre, inner.applied) {
+        if let Some(news) = DrillTransition::in_state(&inner.centre, inner.applied) {
             (parts.drill_news)(news);
         }
         let pending = PendingRecords::after(inner.applied.map(|id| id.index));
@@ -120,7 +120,7 @@ impl Machine {
         if log_id.index != expected {
             return Err(Halt::OutOfOrder { index: log_id.index, expected });
         }
-        self.state.note_leader(log_id.leader_id);
+        self.state.record_leader(log_id.leader_id);
         match payload {
             Payload::Normal(bytes) => self.apply_commands(log_id, bytes),
             Payload::Blank => {
@@ -169,30 +169,30 @@ impl Machine {
             |event: &&Event| !matches!(event, Event::Contact { .. } | Event::Agent { .. });
         let others: Vec<&Event> = events.iter().filter(is_other).collect();
         let halt = others.iter().find_map(|event| must_halt(event));
-        if let Some(halt) = halt.or_else(|| unknown_rules(&inner.centre, self.parts.rules)) {
+        if let Some(halt) = halt.or_else(|| check_feature_level(&inner.centre, self.parts.rules)) {
             // A faulty replica must not publish its events.
             return Err(halt);
         }
         let leader = *log_id.committed_leader_id();
         if self.leader.replace(leader) != Some(leader) {
-            (self.parts.time_news)(TimeNews::Led(leader));
+            (self.parts.time_news)(LogTimeEvent::NewLeader(leader));
         }
         for event in &others {
             if let Event::TimeSet { to, .. } = event {
-                (self.parts.time_news)(TimeNews::Set(*to));
+                (self.parts.time_news)(LogTimeEvent::Set(*to));
             }
-            if let Some(news) = DrillNews::of(event, log_id) {
+            if let Some(news) = DrillTransition::of(event, log_id) {
                 (self.parts.drill_news)(news);
             }
         }
         let ends_admission = others.iter().any(|event| ends_admission(event));
         let records = self.pending.note(log_id.index, &inner.centre, &events);
-        self.state.note_records(records, self.parts.segments.written());
+        self.state.cache_records(records, self.parts.segments.written());
         if self.pending.are_due(inner.centre.now()) {
             self.parts.segments.write(self.pending.take(log_id.index));
         }
         if ends_admission {
-            self.state.tell_admissions();
+            self.state.notify_admissions_changed();
         }
         // Publish before the state becomes readable at this index, so that a watch starting there
         // misses nothing.
@@ -259,7 +259,7 @@ pub(super) fn carry_out(
 }
 
 /// Returns a halt reason if the state's feature level exceeds `known`.
-pub(super) fn unknown_rules(centre: &Centre, known: u32) -> Option<Halt> {
+pub(super) fn check_feature_level(centre: &Centre, known: u32) -> Option<Halt> {
     let version = centre.version();
     (version > known).then_some(Halt::VersionUnknown { version, known })
 }
@@ -274,7 +274,7 @@ pub(super) fn must_halt(event: &Event) -> Option<Halt> {
 
 /// Injects the bug that the observer requests, if any, for mutation tests.
 #[cfg(any(debug_assertions, feature = "mutations"))]
-fn mutated(mut inner: Inner, parts: &Parts) -> Inner {
+fn inject_mutation(mut inner: Inner, parts: &Parts) -> Inner {
     inner.centre.mutate(parts.observer.as_ref().and_then(|observer| observer.mutation()));
     inner
 }
@@ -340,7 +340,7 @@ impl<RT: AsyncRuntime> RaftStateMachine<Types<RT>> for Machine {
             {
                 self.parts.snapshot_due.notify_one();
             }
-            if self.turn_bytes >= TURN_BYTES {
+            if self.turn_bytes >= YIELD_BYTES {
                 self.turn_bytes = 0;
                 // tokio's yield also lets the runtime poll sockets and timers, not just ready
                 // tasks.
@@ -368,7 +368,7 @@ impl<RT: AsyncRuntime> RaftStateMachine<Types<RT>> for Machine {
         let installed = RT::spawn_blocking(move || {
             let inner = read(&snapshot, rules)?;
             snapshot.keep()?;
-            store.keep_only(&snapshot)?;
+            store.remove_older_than(&snapshot)?;
             Ok::<_, StorageError>(inner)
         })
         .await?;
@@ -378,17 +378,17 @@ impl<RT: AsyncRuntime> RaftStateMachine<Types<RT>> for Machine {
         }
         let inner = installed.map_err(io::Error::other)?;
         #[cfg(any(debug_assertions, feature = "mutations"))]
-        let inner = mutated(inner, &self.parts);
+        let inner = inject_mutation(inner, &self.parts);
         if let Some(observer) = &self.parts.observer {
             observer.restored(inner.applied, inner.centre.state_hash());
         }
         self.pending = PendingRecords::after(inner.applied.map(|id| id.index));
         self.log_bytes = 0;
-        if let Some(news) = DrillNews::in_state(&inner.centre, inner.applied) {
+        if let Some(news) = DrillTransition::in_state(&inner.centre, inner.applied) {
             (self.parts.drill_news)(news);
         }
         if let Some(last) = inner.applied {
-            self.state.note_leader(last.leader_id);
+            self.state.record_leader(last.leader_id);
         }
         let applied = index(inner.applied);
         let mut present = self.state.change();
@@ -400,8 +400,8 @@ impl<RT: AsyncRuntime> RaftStateMachine<Types<RT>> for Machine {
         *present = inner;
         drop(present);
         self.state.ring().restart(applied);
-        self.state.tell_admissions();
-        self.state.tell_replaced();
+        self.state.notify_admissions_changed();
+        self.state.notify_replaced();
         Ok(())
     }
 
@@ -432,8 +432,8 @@ mod tests {
     use crate::replica::pending::Batch;
     use crate::replica::{Ended, Token};
     use crate::seams::RealDisk;
-    use crate::storage::events::KeepEvents;
-    use crate::storage::records::{MemoryIndex, RECORD_FOLDER, RecordStore};
+    use crate::storage::events::EventRetention;
+    use crate::storage::records::{MemoryIndex, RECORD_DIR, RecordStore};
 
     fn entry(index: u64, by: &str, command: ClusterCommand) -> Entry {
         let principal = PrincipalId::new(by).unwrap();
@@ -446,7 +446,7 @@ mod tests {
     fn machine(folder: &std::path::Path) -> Machine {
         let disk = Arc::new(RealDisk::new(folder));
         let records = RecordStore::open(disk.clone(), Box::new(MemoryIndex::default())).unwrap();
-        let keep = KeepEvents { time: Millis::days(3), bytes: 1 << 30 };
+        let keep = EventRetention { time: Millis::days(3), bytes: 1 << 30 };
         let events = Arc::new(EventStore::open(disk.clone(), keep));
         Machine::open(Parts {
             snapshots: Arc::new(SnapshotStore::open(disk).unwrap()),
@@ -479,7 +479,7 @@ mod tests {
         }));
         // The test needs no time limit. Each undecodable command is rejected individually.
         let entries = futures::stream::iter(0..ENTRIES_MAX).map(|index| {
-            let bytes = encode_entry(LogTime(1_000 + index), [vec![0xFF; TURN_BYTES as usize]]);
+            let bytes = encode_entry(LogTime(1_000 + index), [vec![0xFF; YIELD_BYTES as usize]]);
             let log_id = LogId::new(LeaderId { term: 1, node_id: 1 }, index);
             Ok((Entry { log_id, payload: Payload::Normal(EntryBytes(bytes.into())) }, None))
         });
@@ -493,7 +493,7 @@ mod tests {
     async fn record_write_failure_triggers_snapshot() {
         let folder = tempfile::tempdir().unwrap();
         let mut machine = machine(folder.path());
-        std::fs::write(folder.path().join(RECORD_FOLDER), "in the way").unwrap();
+        std::fs::write(folder.path().join(RECORD_DIR), "in the way").unwrap();
         let batch = Batch { from: 0, to: 0, records: Vec::new() };
         assert!(machine.parts.segments.write_and_wait(batch).await.is_err());
         let entries = futures::stream::iter([Ok((entry(0, "olena", ClusterCommand::Tick), None))]);

@@ -20,15 +20,15 @@ mod state;
 mod watch;
 
 pub(crate) use event_upkeep::{forget_events, keep_events};
-pub(crate) use index_upkeep::tend_index;
-pub use machine::{Machine, Parts, Raft, TimeNews};
+pub(crate) use index_upkeep::maintain_index;
+pub use machine::{LogTimeEvent, Machine, Parts, Raft};
 #[cfg(any(debug_assertions, feature = "mutations"))]
-pub use observer::WrongVoters;
+pub use observer::VoterMutation;
 pub use observer::{Applied, Observer};
 pub use pending::SegmentWriter;
 pub(crate) use replay::Replay;
 pub(crate) use retention::expire_records;
-pub(crate) use snapshots::loses_events;
+pub(crate) use snapshots::would_lose_events;
 pub use snapshots::{Builder, SnapshotDue};
 pub use state::{Halt, State, View};
 pub use watch::{Ended, Token, Watch};

@@ -34,7 +34,7 @@ pub trait Observer: Send + Sync + 'static {
     }
     /// Injected bug: as leader, choose voters incorrectly.
     #[cfg(any(debug_assertions, feature = "mutations"))]
-    fn wrong_voters(&self) -> Option<WrongVoters> {
+    fn wrong_voters(&self) -> Option<VoterMutation> {
         None
     }
 }
@@ -42,11 +42,11 @@ pub trait Observer: Send + Sync + 'static {
 /// Injected bugs in voter selection.
 #[cfg(any(debug_assertions, feature = "mutations"))]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum WrongVoters {
+pub enum VoterMutation {
     /// Learners are promoted before they have caught up.
-    Early,
+    PromoteEarly,
     /// An unresponsive voter is demoted without a command.
-    Fewer,
+    DemoteUnresponsive,
 }
 
 /// An entry and its results.

@@ -18,16 +18,16 @@ use openraft_rt::AsyncRuntime;
 use tokio::sync::{mpsc, oneshot};
 
 use crate::storage::records::{LoggedRecord, RecordStore};
-use crate::storage::{StorageError, urgently};
+use crate::storage::{StorageError, without_yielding};
 
 /// Number of records that triggers a segment write, about 5 MB.
 pub(super) const RECORDS_PER_SEGMENT: usize = 10_000;
 /// Delay between an erasure and the segment write that it triggers. Further erasures within this
 /// time share the segment.
-const WRITTEN_AFTER: Millis = Millis::minutes(1);
+const ERASURE_FLUSH_DELAY: Millis = Millis::minutes(1);
 /// Retry delays for a failed write, since a disk may be only briefly full. Meanwhile, readers get
 /// the records from memory.
-const AGAIN_AFTER: [Duration; 3] =
+const RETRY_DELAYS: [Duration; 3] =
     [Duration::from_secs(1), Duration::from_secs(2), Duration::from_secs(4)];
 
 /// The records of entries after the last written or queued segment.
@@ -60,8 +60,8 @@ impl PendingRecords {
         let logged = |(ordinal, record)| Arc::new(LoggedRecord { index, ordinal, stamp, record });
         self.records.extend((0..).zip(record::of_entry(centre, events)).map(logged));
         let new = &self.records[before..];
-        if self.due.is_none() && new.iter().any(|logged| erases(logged)) {
-            self.due = Some(stamp.plus(WRITTEN_AFTER));
+        if self.due.is_none() && new.iter().any(|logged| is_erasure(logged)) {
+            self.due = Some(stamp.plus(ERASURE_FLUSH_DELAY));
         }
         new
     }
@@ -80,7 +80,7 @@ impl PendingRecords {
 }
 
 /// Returns whether the record is the audit entry of a successful erasure.
-fn erases(logged: &LoggedRecord) -> bool {
+fn is_erasure(logged: &LoggedRecord) -> bool {
     let Record::Audit(act) = &logged.record else { return false };
     act.refused.is_none() && matches!(act.command, Command::Cluster(ClusterCommand::Erase { .. }))
 }
@@ -96,19 +96,19 @@ pub(super) struct Batch {
 /// A handle to the task that writes segments sequentially. Clones share the task.
 #[derive(Clone)]
 pub struct SegmentWriter {
-    jobs: mpsc::UnboundedSender<Job>,
+    jobs: mpsc::UnboundedSender<WriteJob>,
     store: Arc<RecordStore>,
-    progress: Arc<Progress>,
+    progress: Arc<WriterProgress>,
 }
 
 #[derive(Default)]
-struct Progress {
+struct WriterProgress {
     /// The last entry whose records are both in a segment and indexed.
     written: AtomicU64,
     has_failed: AtomicBool,
 }
 
-struct Job {
+struct WriteJob {
     batch: Batch,
     written: Option<oneshot::Sender<Result<(), StorageError>>>,
 }
@@ -117,7 +117,7 @@ impl SegmentWriter {
     /// Spawns the writer task, which exits when the last clone is dropped.
     pub fn start<RT: AsyncRuntime>(store: Arc<RecordStore>) -> Self {
         let (jobs, waiting) = mpsc::unbounded_channel();
-        let progress = Arc::<Progress>::default();
+        let progress = Arc::<WriterProgress>::default();
         drop(RT::spawn(work::<RT>(store.clone(), waiting, progress.clone())));
         Self { jobs, store, progress }
     }
@@ -144,14 +144,14 @@ impl SegmentWriter {
     /// Raft.
     pub(super) fn write(&self, batch: Batch) {
         // The task outlives this sender unless the runtime is shutting down.
-        let _ = self.jobs.send(Job { batch, written: None });
+        let _ = self.jobs.send(WriteJob { batch, written: None });
     }
 
     /// Writes a segment and waits until it and all earlier segments are durable.
     pub(super) async fn write_and_wait(&self, batch: Batch) -> Result<(), StorageError> {
         let (written, outcome) = oneshot::channel();
-        let _ = self.jobs.send(Job { batch, written: Some(written) });
-        outcome.await.unwrap_or_else(|_| Err(failure(stopped())))
+        let _ = self.jobs.send(WriteJob { batch, written: Some(written) });
+        outcome.await.unwrap_or_else(|_| Err(failure(writer_stopped_error())))
     }
 }
 
@@ -159,19 +159,19 @@ fn failure(error: std::io::Error) -> StorageError {
     StorageError::io("write", "records")(error)
 }
 
-fn stopped() -> std::io::Error {
+fn writer_stopped_error() -> std::io::Error {
     std::io::Error::other("the task that writes records has ended")
 }
 
 async fn work<RT: AsyncRuntime>(
     store: Arc<RecordStore>,
-    mut jobs: mpsc::UnboundedReceiver<Job>,
-    progress: Arc<Progress>,
+    mut jobs: mpsc::UnboundedReceiver<WriteJob>,
+    progress: Arc<WriterProgress>,
 ) {
     // After a failure, fail all later jobs too, or their segments would make the records appear
     // complete.
     let mut failed: Option<StorageError> = None;
-    while let Some(Job { batch, written }) = jobs.recv().await {
+    while let Some(WriteJob { batch, written }) = jobs.recv().await {
         if failed.is_none() {
             let (to, is_behind) = (batch.to, !jobs.is_empty());
             match write::<RT>(&store, batch, is_behind).await {
@@ -201,12 +201,12 @@ async fn write<RT: AsyncRuntime>(
     is_behind: bool,
 ) -> Result<(), StorageError> {
     let batch = Arc::new(batch);
-    let mut pauses = AGAIN_AFTER.into_iter();
+    let mut pauses = RETRY_DELAYS.into_iter();
     loop {
         let (store, batch) = (store.clone(), batch.clone());
         let write = move || {
             let write = || store.write_next(batch.from..=batch.to, &batch.records);
-            if is_behind { urgently(write) } else { write() }
+            if is_behind { without_yielding(write) } else { write() }
         };
         let error = match RT::spawn_blocking(write).await.map_err(failure)? {
             Ok(()) => return Ok(()),
@@ -231,7 +231,7 @@ mod tests {
     use crate::seams::{Disk, RealDisk};
     use crate::storage::failing_disk::FailingDisk;
     use crate::storage::records::tests::contact;
-    use crate::storage::records::{MemoryIndex, RECORD_FOLDER};
+    use crate::storage::records::{MemoryIndex, RECORD_DIR};
 
     fn batch(from: u64, to: u64) -> Batch {
         Batch { from, to, records: Vec::new() }
@@ -269,7 +269,7 @@ mod tests {
             let record = Record::Contact(Box::new(contact(entry)));
             let logged = LoggedRecord { index: entry, ordinal: 0, stamp: LogTime(entry), record };
             let segment: Vec<_> = repeat_n(Arc::new(logged), RECORDS_PER_SEGMENT).collect();
-            state.note_records(&segment, written);
+            state.cache_records(&segment, written);
             state.recent_records().len() / RECORDS_PER_SEGMENT
         };
         assert_eq!([1, 2, 3, 4].map(|entry| segments_after(entry, 0)), [1, 2, 3, 4]);
@@ -285,7 +285,7 @@ mod tests {
         // Creating the file succeeds, but writing it fails.
         disk.fail_changes(1..2);
         assert!(store.write_segment(1..=9, Vec::new()).is_err());
-        assert!(disk.list(RECORD_FOLDER).unwrap().is_empty());
+        assert!(disk.list(RECORD_DIR).unwrap().is_empty());
         store.write_segment(1..=9, Vec::new()).unwrap();
     }
 
@@ -312,8 +312,8 @@ mod tests {
         let writer = SegmentWriter::start::<TokioRuntime>(store.clone());
         writer.write_and_wait(batch(0, 9)).await.unwrap();
         // Make every further write fail.
-        std::fs::remove_dir_all(folder.path().join(RECORD_FOLDER)).unwrap();
-        std::fs::write(folder.path().join(RECORD_FOLDER), "in the way").unwrap();
+        std::fs::remove_dir_all(folder.path().join(RECORD_DIR)).unwrap();
+        std::fs::write(folder.path().join(RECORD_DIR), "in the way").unwrap();
         writer.write(batch(10, 19));
         assert!(writer.write_and_wait(batch(20, 29)).await.is_err());
         assert_eq!((writer.has_failed(), writer.written()), (true, 9));

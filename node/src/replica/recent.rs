@@ -22,11 +22,11 @@ pub(super) struct RecentRecords {
     /// In log order. Holding this lock blocks the application of entries.
     records: Mutex<VecDeque<Arc<LoggedRecord>>>,
     /// In log order. Must be locked before `records`.
-    index: Mutex<VecDeque<Indexed>>,
+    index: Mutex<VecDeque<RecentIndexEntry>>,
 }
 
 /// An index entry. Keys are hashed, so a search must verify its matches.
-struct Indexed {
+struct RecentIndexEntry {
     /// The log index and the record's ordinal within that entry.
     place: (u64, u32),
     /// Hash of the contact id, or 0 if there is none.
@@ -35,16 +35,16 @@ struct Indexed {
     customer: u64,
 }
 
-impl Indexed {
+impl RecentIndexEntry {
     fn of(logged: &LoggedRecord) -> Self {
-        let contact = logged.record.contact().map(|id| hashed(id.as_str()));
-        let customer = customer(&logged.record).map(|customer| hashed(&customer));
+        let contact = logged.record.contact().map(|id| hash_key(id.as_str()));
+        let customer = customer(&logged.record).map(|customer| hash_key(&customer));
         let [contact, customer] = [contact, customer].map(Option::unwrap_or_default);
         Self { place: place(logged), contact, customer }
     }
 }
 
-fn hashed(name: &str) -> u64 {
+fn hash_key(name: &str) -> u64 {
     xxh3_64(name.as_bytes())
 }
 
@@ -99,13 +99,13 @@ impl RecentRecords {
     fn find(
         &self,
         name: &str,
-        hash_of: fn(&Indexed) -> u64,
+        hash_of: fn(&RecentIndexEntry) -> u64,
         is_wanted: &dyn Fn(&Record) -> bool,
     ) -> Vec<Arc<LoggedRecord>> {
-        let hash = hashed(name);
+        let hash = hash_key(name);
         let places: Vec<_> = {
             let mut index = lock(&self.index);
-            self.update(&mut index);
+            self.update_index(&mut index);
             let found = index.iter().filter(|indexed| hash_of(indexed) == hash);
             found.map(|indexed| indexed.place).collect()
         };
@@ -120,7 +120,7 @@ impl RecentRecords {
     }
 
     /// Indexes the records added since the last search and drops evicted ones.
-    fn update(&self, index: &mut VecDeque<Indexed>) {
+    fn update_index(&self, index: &mut VecDeque<RecentIndexEntry>) {
         let new: Vec<_> = {
             let records = lock(&self.records);
             let first = records.front().map(|logged| place(logged));
@@ -134,7 +134,7 @@ impl RecentRecords {
             }
             records.range(index.len()..).cloned().collect()
         };
-        index.extend(new.iter().map(|logged| Indexed::of(logged)));
+        index.extend(new.iter().map(|logged| RecentIndexEntry::of(logged)));
     }
 }
 

@@ -4,11 +4,11 @@ use acd::Centre;
 use acd::codec::decode_entry;
 use acd::limits::CLUSTER_VERSION_MAX;
 
-use super::machine::{carry_out, must_halt, read, unknown_rules};
+use super::machine::{carry_out, check_feature_level, must_halt, read};
 use super::pending::{Batch, PendingRecords};
 use super::state::{Halt, Inner};
 use crate::raft::{Entry, LogId, Payload, StoredMembership};
-use crate::storage::records::{Looked, RecordStore};
+use crate::storage::records::{RecordCheck, RecordStore};
 use crate::storage::{Snapshot, StorageError};
 
 /// A replayed state and the records not yet in a segment.
@@ -62,7 +62,9 @@ impl Replay {
                     .map_err(|why| Halt::Unreadable { index, why: why.to_string() })?;
                 let (_, events) = carry_out(centre, index, &stored);
                 let halt = events.iter().find_map(must_halt);
-                if let Some(halt) = halt.or_else(|| unknown_rules(centre, CLUSTER_VERSION_MAX)) {
+                if let Some(halt) =
+                    halt.or_else(|| check_feature_level(centre, CLUSTER_VERSION_MAX))
+                {
                     return Err(halt);
                 }
                 self.pending.note(index, centre, &events);
@@ -97,7 +99,7 @@ impl Replay {
     /// See [`RecordStore::write_next`].
     pub fn write_records(
         &mut self,
-        there: &Looked,
+        there: &RecordCheck,
         beside: &RecordStore,
     ) -> Result<(), StorageError> {
         let Some(LogId { index, .. }) = self.inner.applied else { return Ok(()) };

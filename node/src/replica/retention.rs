@@ -11,10 +11,10 @@ use crate::storage::StorageError;
 use crate::storage::records::{Expiry, Forgotten, RecordStore};
 
 /// Interval between checks for expired records and changed retention rules.
-const LOOK_EVERY: Duration = Duration::from_secs(60);
+const CHECK_INTERVAL: Duration = Duration::from_secs(60);
 /// Time without backfill progress after which erasure proceeds despite missing records. Records
 /// that arrive later are scanned once backfill is complete.
-const SETTLED_AFTER: Duration = Duration::from_secs(60 * 60);
+const BACKFILL_STALL_TIMEOUT: Duration = Duration::from_secs(60 * 60);
 
 /// Removes expired records and those of erased customers until the runtime shuts down, using at
 /// most half a core.
@@ -35,10 +35,11 @@ pub(crate) async fn expire_records<RT: AsyncRuntime>(state: State, records: Arc<
         }
         // Every backfilled file restarts the scan, because the peer may not have finished erasing.
         // Queries filter out erased customers regardless.
-        let has_settled =
-            missing.is_empty() || begun.saturating_duration_since(changed) >= SETTLED_AFTER;
+        let has_settled = missing.is_empty()
+            || begun.saturating_duration_since(changed) >= BACKFILL_STALL_TIMEOUT;
         let (there, known) = (records.clone(), state.clone());
-        let step = move || take_out(&there, expiry, has_settled.then_some(&forgotten), &known);
+        let step =
+            move || run_retention_step(&there, expiry, has_settled.then_some(&forgotten), &known);
         // The runtime is shutting down.
         let Ok(done) = RT::spawn_blocking(step).await else { return };
         let pause = match done.iter().any(|done| matches!(done, Ok(true))) {
@@ -47,7 +48,7 @@ pub(crate) async fn expire_records<RT: AsyncRuntime>(state: State, records: Arc<
                 for error in done.into_iter().filter_map(Result::err) {
                     tracing::warn!(%error, "some records that are not to be kept cannot be taken out now");
                 }
-                LOOK_EVERY
+                CHECK_INTERVAL
             }
         };
         RT::select2(replaced, RT::sleep(pause)).await;
@@ -56,7 +57,7 @@ pub(crate) async fn expire_records<RT: AsyncRuntime>(state: State, records: Arc<
 
 /// Runs one step each of expiry and erasure, and returns whether each has more work. Unreadable
 /// expired records do not block erasure.
-fn take_out(
+fn run_retention_step(
     records: &RecordStore,
     expiry: Expiry,
     erased: Option<&Forgotten>,
@@ -102,7 +103,7 @@ mod tests {
         let expiry = Expiry { contacts: LogTime(500), ..Expiry::default() };
         let erased = Forgotten::listed(Erasures::of_all(5, [hashed(5, caller)], 2));
         let state = State::alone(1);
-        let step = || take_out(&records, expiry, Some(&erased), &state);
+        let step = || run_retention_step(&records, expiry, Some(&erased), &state);
         let mut done = step();
         while done.iter().any(|done| matches!(done, Ok(true))) {
             done = step();
@@ -122,9 +123,9 @@ mod tests {
             let stamp = LogTime(1_000 * index);
             Arc::new(LoggedRecord { index, ordinal: 0, stamp, record })
         };
-        state.note_records(&[1, 2, 3].map(closed), 0);
+        state.cache_records(&[1, 2, 3].map(closed), 0);
         let expiry = Expiry { contacts: LogTime(2_500), ..Expiry::default() };
-        assert!(take_out(&records, expiry, None, &state).iter().all(Result::is_ok));
+        assert!(run_retention_step(&records, expiry, None, &state).iter().all(Result::is_ok));
         let left: Vec<_> = state.recent_records().iter().map(|logged| logged.index).collect();
         assert_eq!(left, [3]);
     }

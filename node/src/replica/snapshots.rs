@@ -40,27 +40,27 @@ impl SnapshotDue {
 
     async fn must_wait<RT: AsyncRuntime>(&self) -> bool {
         // A node that cannot write records must attempt the snapshot, whose failure stops it.
-        if self.segments.has_failed() || !is_alone(&self.state) {
+        if self.segments.has_failed() || !is_single_node(&self.state) {
             return false;
         }
         // After a failed event write, the maintenance task is responsible for retrying.
         let events = self.events.clone();
         let needs_log = RT::spawn_blocking(move || events.needs_log()).await.unwrap_or(false);
-        needs_log || loses_events::<RT>(&self.state, &self.events).await
+        needs_log || would_lose_events::<RT>(&self.state, &self.events).await
     }
 }
 
-fn is_alone(state: &State) -> bool {
+fn is_single_node(state: &State) -> bool {
     state.view().membership().nodes().count() <= 1
 }
 
 /// Returns whether purging the log after a snapshot would lose events, because they cannot be
 /// written to disk and no other node has them.
-pub(crate) async fn loses_events<RT: AsyncRuntime>(
+pub(crate) async fn would_lose_events<RT: AsyncRuntime>(
     state: &State,
     events: &Arc<EventStore>,
 ) -> bool {
-    if !is_alone(state) {
+    if !is_single_node(state) {
         return false;
     }
     let (events, last) = (events.clone(), state.last_applied());
@@ -119,7 +119,7 @@ fn write(
         return Err(failure);
     }
     let snapshot = writer.finish()?;
-    snapshots.keep_only(&snapshot)?;
+    snapshots.remove_older_than(&snapshot)?;
     Ok(snapshot)
 }
 
@@ -169,7 +169,7 @@ mod tests {
 
     use super::*;
     use crate::seams::RealDisk;
-    use crate::storage::events::{EVENT_FOLDER, KeepEvents};
+    use crate::storage::events::{EVENT_DIR, EventRetention};
     use crate::storage::records::{MemoryIndex, RecordStore};
 
     #[tokio::test]
@@ -177,14 +177,14 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let disk = Arc::new(RealDisk::new(folder.path()));
         let records = RecordStore::open(disk.clone(), Box::new(MemoryIndex::default())).unwrap();
-        let keep = KeepEvents { time: Millis::days(3), bytes: 1 << 30 };
+        let keep = EventRetention { time: Millis::days(3), bytes: 1 << 30 };
         let snapshots = SnapshotDue {
             due: Arc::default(),
             state: State::alone(1),
             segments: SegmentWriter::start::<TokioRuntime>(Arc::new(records)),
             events: Arc::new(EventStore::open(disk, keep)),
         };
-        let in_the_way = folder.path().join(EVENT_FOLDER);
+        let in_the_way = folder.path().join(EVENT_DIR);
         std::fs::write(&in_the_way, "in the way").unwrap();
         for _ in 0..2 {
             assert!(snapshots.must_wait::<TokioRuntime>().await);

@@ -132,7 +132,7 @@ impl State {
     }
 
     /// Records that a committed entry from `leader` is about to be applied.
-    pub(super) fn note_leader(&self, leader: LeaderId) {
+    pub(super) fn record_leader(&self, leader: LeaderId) {
         let mut leaders = self.shared.leaders.lock().unwrap_or_else(PoisonError::into_inner);
         if leaders.back() != Some(&leader) {
             leaders.push_back(leader);
@@ -149,7 +149,7 @@ impl State {
     }
 
     /// Caches new records for readers. See [`RecentRecords::note`].
-    pub(super) fn note_records(&self, new: &[Arc<LoggedRecord>], written: u64) {
+    pub(super) fn cache_records(&self, new: &[Arc<LoggedRecord>], written: u64) {
         self.shared.records.note(new, written);
     }
 
@@ -203,7 +203,7 @@ impl State {
         Box::pin(self.shared.admissions.clone().notified_owned())
     }
 
-    pub(super) fn tell_admissions(&self) {
+    pub(super) fn notify_admissions_changed(&self) {
         self.shared.admissions.notify_waiters();
     }
 
@@ -213,7 +213,7 @@ impl State {
         self.shared.replaced.notified()
     }
 
-    pub(super) fn tell_replaced(&self) {
+    pub(super) fn notify_replaced(&self) {
         self.shared.replaced.notify_waiters();
     }
 

@@ -39,10 +39,10 @@ pub enum Ended {
 }
 
 /// How long to wait for this replica to catch up with a token that is ahead of it.
-const CATCH_UP: Duration = Duration::from_secs(1);
+const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Number of newest entries to check linearly before using a binary search.
-const NEWEST: usize = 4;
+const LINEAR_SEARCH_ENTRIES: usize = 4;
 
 /// The events of the latest entries, and a notifier for waiting watchers.
 #[derive(Debug)]
@@ -133,9 +133,9 @@ impl Ring {
         }
         // Most watchers are at most one entry behind, and a binary search would touch memory across
         // the whole ring.
-        let newest = entries.kept.iter().rev().take(NEWEST);
+        let newest = entries.kept.iter().rev().take(LINEAR_SEARCH_ENTRIES);
         let newer = newest.take_while(|entry| entry.index > index).count();
-        let at = match newer < NEWEST {
+        let at = match newer < LINEAR_SEARCH_ENTRIES {
             true => entries.kept.len() - newer,
             false => entries.kept.partition_point(|entry| entry.index <= index),
         };
@@ -184,7 +184,7 @@ impl Watch {
         if token.epoch != epoch {
             return Err(Ended::Compacted);
         }
-        match RT::timeout(CATCH_UP, ring.wait_applied(token.index)).await {
+        match RT::timeout(CATCH_UP_TIMEOUT, ring.wait_applied(token.index)).await {
             Ok(caught_up) => caught_up?,
             Err(_) => return Err(Ended::Behind),
         }
@@ -198,7 +198,7 @@ impl Watch {
     }
 
     /// Skips to after entry `index`, for a watcher that has read the earlier events elsewhere.
-    pub fn go_on_after(&mut self, index: u64) {
+    pub fn skip_past(&mut self, index: u64) {
         self.position = self.position.max(index);
     }
 

@@ -26,11 +26,11 @@ use crate::seams::Connector;
 
 /// Maximum number of cancelled calls per connection whose late responses are still recognised
 /// (about 100 KiB). A response to a forgotten call is a connection error.
-const GIVEN_UP_MAX: usize = 1_024;
+const CANCELLED_CALLS_MAX: usize = 1_024;
 /// How long cancelled calls are remembered. This is measured by the system clock, not the
 /// runtime's, so it must exceed both any response delay and the duration of any simulation on a
 /// busy machine.
-const GIVEN_UP_KEPT: Duration = Duration::from_secs(3_600);
+const CANCELLED_CALL_RETENTION: Duration = Duration::from_secs(3_600);
 
 /// Longer than any live connection takes to answer a ping.
 const PONG_TIMEOUT: Duration = Duration::from_secs(3_600);
@@ -112,13 +112,13 @@ struct Shared<RT: AsyncRuntime> {
     connection: Mutex<Connection>,
 }
 
-type Dialled = Result<SendRequest<Body>, RpcError>;
+type DialResult = Result<SendRequest<Body>, RpcError>;
 
 enum Connection {
     Closed,
     /// A connection attempt. It outlives the call that started it, whose timeout may be shorter
     /// than the time to connect.
-    Dialling(future::Shared<BoxFuture<'static, Dialled>>),
+    Dialling(future::Shared<BoxFuture<'static, DialResult>>),
     Open(SendRequest<Body>),
 }
 
@@ -131,23 +131,23 @@ impl<RT: AsyncRuntime> Clone for Channel<RT> {
 impl<RT: AsyncRuntime> Channel<RT> {
     /// Creates a channel that connects on its first call.
     pub fn new(dial: Dial, timer: Timer<RT>) -> Self {
-        Self::with(dial, timer, None)
+        Self::with_dial(dial, timer, None)
     }
 
     /// Like [`new`](Self::new), but raising `fence` drops the connection and blocks new ones until
     /// it is lifted.
     pub fn behind(fence: Fence, dial: Dial, timer: Timer<RT>) -> Self {
-        Self::with(dial, timer, Some(fence))
+        Self::with_dial(dial, timer, Some(fence))
     }
 
-    fn with(dial: Dial, timer: Timer<RT>, fence: Option<Fence>) -> Self {
+    fn with_dial(dial: Dial, timer: Timer<RT>, fence: Option<Fence>) -> Self {
         let connection = Mutex::new(Connection::Closed);
         Self { shared: Arc::new(Shared { dial, timer, fence, connection }) }
     }
 
     /// Connects in the background if necessary, sparing a later call the TCP, TLS and HTTP/2 round
     /// trips.
-    pub fn connect_ahead(&self) {
+    pub fn preconnect(&self) {
         let shared = self.shared.clone();
         drop(RT::spawn(async move {
             // Errors are reported by the call that needs the connection.
@@ -164,7 +164,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
         Err(RpcError::Connect { address: self.dial.address.clone(), source })
     }
 
-    async fn connection(self: &Arc<Self>) -> Dialled {
+    async fn connection(self: &Arc<Self>) -> DialResult {
         self.check_fence()?;
         let dialling = {
             let mut connection = self.connection.lock().unwrap_or_else(PoisonError::into_inner);
@@ -182,7 +182,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
         dialling.await
     }
 
-    async fn connect(&self) -> Dialled {
+    async fn connect(&self) -> DialResult {
         let Dial { connector, address, server_name, tls, keep_alive, .. } = &self.dial;
         let failed =
             |source| RpcError::Connect { address: address.clone(), source: Arc::new(source) };
@@ -201,8 +201,8 @@ impl<RT: AsyncRuntime> Shared<RT> {
             .keep_alive_timeout(PONG_TIMEOUT)
             .keep_alive_while_idle(true)
             .max_header_list_size(HEADERS_BYTES_MAX)
-            .max_concurrent_reset_streams(GIVEN_UP_MAX)
-            .reset_stream_duration(GIVEN_UP_KEPT)
+            .max_concurrent_reset_streams(CANCELLED_CALLS_MAX)
+            .reset_stream_duration(CANCELLED_CALL_RETENTION)
             .handshake(TokioIo::new(Watched::<RT, _>::new(stream, 2 * *keep_alive)))
             .await
             .map_err(|source| self.lost(source))?;
@@ -232,7 +232,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
 }
 
 /// Connects with a timeout and stores the outcome.
-async fn dial<RT: AsyncRuntime>(shared: Arc<Shared<RT>>) -> Dialled {
+async fn dial<RT: AsyncRuntime>(shared: Arc<Shared<RT>>) -> DialResult {
     let timeout = shared.dial.connect_timeout;
     let outcome = match RT::timeout(timeout, shared.connect()).await {
         Ok(outcome) => outcome,

@@ -39,7 +39,7 @@ impl Door {
     }
 
     /// Returns the island that a call addresses, or `None` if the call is for the node itself.
-    pub(super) fn side_of(&self, uri: &Uri) -> Option<Side> {
+    pub(super) fn addressed_island(&self, uri: &Uri) -> Option<Side> {
         let epoch = proto::island_of(uri.authority()?.as_str())?;
         let open = self.0.read().unwrap_or_else(PoisonError::into_inner);
         Some(open.get(&epoch).cloned().unwrap_or_else(not_here))
@@ -48,18 +48,18 @@ impl Door {
 
 /// Returns a stand-in that rejects calls for an island not running here.
 fn not_here() -> Side {
-    Side { gate: Arc::new(NotHere), routes: Routes::default() }
+    Side { gate: Arc::new(IslandNotFound), routes: Routes::default() }
 }
 
-struct NotHere;
+struct IslandNotFound;
 
-impl NotHere {
+impl IslandNotFound {
     fn refusal() -> Status {
         not_done("this island does not run here: it is over, or its node is starting")
     }
 }
 
-impl Gate for NotHere {
+impl Gate for IslandNotFound {
     fn admits(&self, _: &Caller) -> Result<Option<Duration>, String> {
         Ok(None)
     }
@@ -100,7 +100,7 @@ mod tests {
     fn refused(door: &Door, authority: &str) -> Option<Code> {
         let uri =
             format!("https://{authority}/quorumcall.api.v1.Reads/GetCluster").parse().unwrap();
-        let side = door.side_of(&uri)?;
+        let side = door.addressed_island(&uri)?;
         Some(side.gate.allows(None, uri.path()).map_or_else(|status| status.code(), |()| Code::Ok))
     }
 

@@ -20,5 +20,5 @@ pub use door::{Door, Side};
 pub use http2::{Executor, Timer};
 pub use routes::Routes;
 pub use server::Server;
-pub use tally::{Call, MethodTally, OTHER, Refusal, RpcTally, STATUSES};
+pub use tally::{Call, MethodStats, OTHER, Refusal, RpcStats, STATUSES};
 pub use unauthenticated::{UNAUTHENTICATED_MAX, UnauthenticatedCallers};

@@ -16,14 +16,14 @@ type Answer = BoxFuture<'static, Result<Response<Body>, Infallible>>;
 
 /// The services of a server, by name.
 #[derive(Clone, Default)]
-pub struct Routes(Arc<BTreeMap<&'static str, Box<dyn Answers>>>);
+pub struct Routes(Arc<BTreeMap<&'static str, Box<dyn ErasedService>>>);
 
 /// A type-erased service.
-trait Answers: Send + Sync {
+trait ErasedService: Send + Sync {
     fn answer(&self, request: Request<Body>) -> Answer;
 }
 
-impl<S> Answers for S
+impl<S> ErasedService for S
 where
     S: Service<Request<Body>, Response = Response<Body>, Error = Infallible, Future = Answer>
         + Clone
@@ -60,7 +60,7 @@ impl Routes {
 
     /// Dispatches a call to its service, or responds with `UNIMPLEMENTED` if there is none.
     pub async fn call(&self, request: Request<Body>) -> Response<Body> {
-        let service = service_of(request.uri().path()).and_then(|name| self.0.get(name));
+        let service = parse_service_name(request.uri().path()).and_then(|name| self.0.get(name));
         match service {
             Some(service) => {
                 let Ok(response) = service.answer(request).await;
@@ -72,21 +72,24 @@ impl Routes {
 }
 
 /// Returns the service name from a path of the form `/package.Service/Method`.
-fn service_of(path: &str) -> Option<&str> {
+fn parse_service_name(path: &str) -> Option<&str> {
     let (service, method) = path.strip_prefix('/')?.split_once('/')?;
     (!method.is_empty()).then_some(service)
 }
 
 #[cfg(test)]
 mod tests {
-    use super::service_of;
+    use super::parse_service_name;
 
     #[test]
     fn service_is_parsed_from_path() {
-        assert_eq!(service_of("/grpc.health.v1.Health/Check"), Some("grpc.health.v1.Health"));
+        assert_eq!(
+            parse_service_name("/grpc.health.v1.Health/Check"),
+            Some("grpc.health.v1.Health")
+        );
         for path in ["", "/", "/metrics", "/grpc.health.v1.Health/", "grpc.health.v1.Health/Check"]
         {
-            assert_eq!(service_of(path), None, "{path}");
+            assert_eq!(parse_service_name(path), None, "{path}");
         }
     }
 }

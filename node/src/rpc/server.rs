@@ -26,12 +26,12 @@ use super::counted::Counted;
 use super::door::{Door, Side};
 use super::http2::{Executor, Timer};
 use super::routes::Routes;
-use super::tally::{Refusal, RpcTally};
+use super::tally::{Refusal, RpcStats};
 use super::unauthenticated::{
     AdmittedCaller, Arriving, UnauthenticatedCaller, UnauthenticatedCallers,
 };
 use super::visit::visitor;
-use super::while_admitted::WhileAdmitted;
+use super::while_admitted::RevocableBody;
 use crate::identity::{self, ClusterId, Credentials};
 use crate::seams::{Accepted, BoxByteStream, Listener};
 use crate::shutdown::Shutdown;
@@ -50,14 +50,14 @@ const BRIEF_STREAMS_MAX: u32 = 2;
 const BRIEF_WINDOW_BYTES: u32 = 64 << 10;
 /// Maximum lifetime of a brief connection: enough to find and call the leader. Otherwise the caller
 /// retries.
-const BRIEF_TIME: Duration = Duration::from_secs(30);
+const BRIEF_LIFETIME_MAX: Duration = Duration::from_secs(30);
 /// Timeout for the TLS handshake.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Idle time before a keep-alive ping, and the timeout for its response. 10,000 connections cause
 /// 1,000 pings per second. Peers ping more often from their side.
 const KEEP_ALIVE: Duration = Duration::from_secs(10);
 /// Prefixes of API keys and session secrets.
-const SECRETS: [&[u8]; 2] = [b"qc_", b"qs_"];
+const SECRET_PREFIXES: [&[u8]; 2] = [b"qc_", b"qs_"];
 /// Delay after `accept` fails, for example for lack of file descriptors.
 const ACCEPT_BACK_OFF: Duration = Duration::from_millis(100);
 
@@ -70,7 +70,7 @@ pub struct Server<RT: AsyncRuntime> {
     /// Routes calls to this node's islands, which have their own gates and services.
     pub island: Door,
     pub timer: Timer<RT>,
-    pub tally: Arc<RpcTally>,
+    pub tally: Arc<RpcStats>,
     pub unauthenticated: UnauthenticatedCallers<RT>,
     pub shutdown: Shutdown,
 }
@@ -80,7 +80,7 @@ impl<RT: AsyncRuntime> Server<RT> {
     pub async fn serve_ssh_login(&self, stream: BoxByteStream, caller: Caller, from: &str) {
         let _open = OpenConnection::count(&self.tally);
         let (shutdown, cut) = (self.shutdown.clone(), self.gate.cut());
-        let served = pin!(self.serve_known(stream, caller, CLIENT_WINDOW_BYTES, from));
+        let served = pin!(self.serve_authenticated(stream, caller, CLIENT_WINDOW_BYTES, from));
         RT::select3(pin!(shutdown.wait()), pin!(cut), served).await;
     }
 
@@ -122,15 +122,15 @@ impl<RT: AsyncRuntime> Server<RT> {
 
     async fn serve(&self, stream: BoxByteStream, from: &str) {
         let cut = self.gate.cut();
-        let served = pin!(self.serve_until_it_ends(stream, from));
+        let served = pin!(self.serve_until_closed(stream, from));
         if let Select2::First(()) = RT::select2(pin!(cut), served).await {
             tracing::debug!(%from, "connection cut for a drill");
         }
     }
 
-    async fn serve_until_it_ends(&self, stream: BoxByteStream, from: &str) {
+    async fn serve_until_closed(&self, stream: BoxByteStream, from: &str) {
         let (stream, is_nameless) =
-            match RT::timeout(HANDSHAKE_TIMEOUT, self.shake_hands(stream)).await {
+            match RT::timeout(HANDSHAKE_TIMEOUT, self.tls_handshake(stream)).await {
                 Ok(Ok(stream)) => stream,
                 Ok(Err(error)) => {
                     self.tally.refused(Refusal::Handshake);
@@ -150,9 +150,10 @@ impl<RT: AsyncRuntime> Server<RT> {
             let is_visit = stream.get_ref().1.alpn_protocol() == Some(proto::VISIT_PROTOCOL);
             let stream = Box::new(stream);
             if is_visit {
-                return self.serve_visit(stream, admitted, from).await;
+                return self.serve_relayed_login(stream, admitted, from).await;
             }
-            let served = pin!(self.serve_briefly(stream, None, Some(admitted.caller()), from));
+            let served =
+                pin!(self.serve_brief_connection(stream, None, Some(admitted.caller()), from));
             if let Select2::First(why) = RT::select2(pin!(admitted.caller().leaves()), served).await
             {
                 tracing::debug!(%from, why, "a caller without an identity has to leave");
@@ -166,7 +167,7 @@ impl<RT: AsyncRuntime> Server<RT> {
                 Caller { from, ..Caller::new(principal, Proof::Certificate(signed)) }
             }
             Err(error) => {
-                self.tally.refused(Refusal::Stranger);
+                self.tally.refused(Refusal::UnknownPrincipal);
                 return tracing::info!(%from, %error, "caller refused");
             }
         };
@@ -174,12 +175,17 @@ impl<RT: AsyncRuntime> Server<RT> {
             Some(_) => WINDOW_BYTES,
             None => CLIENT_WINDOW_BYTES,
         };
-        self.serve_known(Box::new(stream), caller, window, from).await;
+        self.serve_authenticated(Box::new(stream), caller, window, from).await;
     }
 
     /// Serves an SSH login relayed from another machine. It occupies an unauthenticated slot until
     /// its secret is verified.
-    async fn serve_visit(&self, mut stream: BoxByteStream, place: AdmittedCaller<RT>, from: &str) {
+    async fn serve_relayed_login(
+        &self,
+        mut stream: BoxByteStream,
+        place: AdmittedCaller<RT>,
+        from: &str,
+    ) {
         let found = {
             let found = pin!(visitor(&mut stream, &*self.gate));
             match RT::select2(pin!(place.caller().leaves()), found).await {
@@ -191,26 +197,32 @@ impl<RT: AsyncRuntime> Server<RT> {
         let caller = match found {
             Ok(caller) => caller,
             Err(why) => {
-                self.tally.refused(Refusal::Stranger);
+                self.tally.refused(Refusal::UnknownPrincipal);
                 return tracing::info!(%from, why, "caller refused");
             }
         };
         drop(place);
         let caller = Caller { from: format!("by {}", host_of(from)).into(), ..caller };
-        self.serve_known(stream, caller, CLIENT_WINDOW_BYTES, from).await;
+        self.serve_authenticated(stream, caller, CLIENT_WINDOW_BYTES, from).await;
     }
 
     /// Serves an authenticated caller until its access is revoked.
-    async fn serve_known(&self, stream: BoxByteStream, caller: Caller, window: u32, from: &str) {
+    async fn serve_authenticated(
+        &self,
+        stream: BoxByteStream,
+        caller: Caller,
+        window: u32,
+        from: &str,
+    ) {
         if let Err(why) = self.gate.admits(&caller) {
             self.tally.refused(Refusal::Dismissed);
             tracing::info!(%from, caller = %caller.principal, why, "caller refused");
             // Keep the connection only long enough for its first calls to receive the reason.
-            return self.serve_briefly(stream, Some(caller), None, from).await;
+            return self.serve_brief_connection(stream, Some(caller), None, from).await;
         }
         let dismissed = dismissed::<RT>(self.gate.clone(), caller.clone());
-        let limits = Limits { window, streams: STREAMS_PER_CONNECTION_MAX };
-        let connection = pin!(self.answer(stream, Some(caller.clone()), None, limits, from));
+        let limits = ConnectionLimits { window, streams: STREAMS_PER_CONNECTION_MAX };
+        let connection = pin!(self.serve_http2(stream, Some(caller.clone()), None, limits, from));
         if let Select2::First(why) = RT::select2(pin!(dismissed), connection).await {
             tracing::info!(%from, caller = %caller.principal, why, "connection ended");
         }
@@ -218,7 +230,7 @@ impl<RT: AsyncRuntime> Server<RT> {
 
     /// Performs the TLS handshake. Also returns whether the caller is unauthenticated, as indicated
     /// by SNI or ALPN.
-    async fn shake_hands(
+    async fn tls_handshake(
         &self,
         stream: BoxByteStream,
     ) -> io::Result<(TlsStream<BoxByteStream>, bool)> {
@@ -233,26 +245,26 @@ impl<RT: AsyncRuntime> Server<RT> {
 
     /// Serves a brief connection, on which an unauthenticated caller obtains an identity or a
     /// rejected caller learns the reason.
-    async fn serve_briefly(
+    async fn serve_brief_connection(
         &self,
         stream: BoxByteStream,
         caller: Option<Caller>,
         unauthenticated: Option<&Arc<UnauthenticatedCaller<RT>>>,
         from: &str,
     ) {
-        let limits = Limits { window: BRIEF_WINDOW_BYTES, streams: BRIEF_STREAMS_MAX };
-        let answered = self.answer(stream, caller, unauthenticated.cloned(), limits, from);
-        if RT::timeout(BRIEF_TIME, answered).await.is_err() {
+        let limits = ConnectionLimits { window: BRIEF_WINDOW_BYTES, streams: BRIEF_STREAMS_MAX };
+        let answered = self.serve_http2(stream, caller, unauthenticated.cloned(), limits, from);
+        if RT::timeout(BRIEF_LIFETIME_MAX, answered).await.is_err() {
             tracing::debug!(%from, "the time of a brief connection is over");
         }
     }
 
-    async fn answer(
+    async fn serve_http2(
         &self,
         stream: BoxByteStream,
         caller: Option<Caller>,
         unauthenticated: Option<Arc<UnauthenticatedCaller<RT>>>,
-        limits: Limits,
+        limits: ConnectionLimits,
         from: &str,
     ) {
         let own = Side { gate: self.gate.clone(), routes: self.routes.clone() };
@@ -262,7 +274,7 @@ impl<RT: AsyncRuntime> Server<RT> {
             .map(|Caller { principal, from, .. }| format!("by {principal} {from}").into());
         let service = service_fn(move |request: Request<Incoming>| {
             let mut call = tally.begin(request.uri().path());
-            let side = island.side_of(request.uri()).unwrap_or_else(|| own.clone());
+            let side = island.addressed_island(request.uri()).unwrap_or_else(|| own.clone());
             let Side { gate, routes } = side;
             let open = unauthenticated.as_ref().map(UnauthenticatedCaller::open_request);
             let mut request = match open.clone() {
@@ -271,7 +283,7 @@ impl<RT: AsyncRuntime> Server<RT> {
             };
             let owner = take_secret(request.headers_mut())
                 .map(|secret| gate.owner(caller.as_ref(), &secret, request.uri().path()));
-            let program = address_of_program(request.headers())
+            let program = proxied_client_address(request.headers())
                 .filter(|_| caller.as_ref().is_some_and(|carrier| gate.is_gateway(carrier)));
             let verdict = match owner {
                 // The owner is authorised below. The carrier's roles are irrelevant.
@@ -301,7 +313,7 @@ impl<RT: AsyncRuntime> Server<RT> {
                     Ok(None) => routes.call(request).await,
                     Ok(Some(owner)) => routes.call(request).await.map(|body| {
                         let dismissed = Box::pin(dismissed::<RT>(gate, owner));
-                        Body::new(WhileAdmitted::new(body, dismissed))
+                        Body::new(RevocableBody::new(body, dismissed))
                     }),
                     Err(status) => status.into_http(),
                 };
@@ -354,27 +366,28 @@ async fn dismissed<RT: AsyncRuntime>(gate: Arc<dyn Gate>, caller: Caller) -> Str
 /// Removes and returns the bearer secret from a call's headers, as services do not need it.
 fn take_secret(headers: &mut HeaderMap) -> Option<Vec<u8>> {
     let secret = headers.get(AUTHORIZATION)?.as_bytes().strip_prefix(b"Bearer ")?;
-    let secret = SECRETS.iter().any(|kind| secret.starts_with(kind)).then(|| secret.to_vec())?;
+    let secret =
+        SECRET_PREFIXES.iter().any(|kind| secret.starts_with(kind)).then(|| secret.to_vec())?;
     headers.remove(AUTHORIZATION);
     Some(secret)
 }
 
 /// Returns the client address that a gateway reports for a proxied call.
-fn address_of_program(headers: &HeaderMap) -> Option<IpAddr> {
+fn proxied_client_address(headers: &HeaderMap) -> Option<IpAddr> {
     headers.get(proto::PROGRAM_ADDRESS)?.to_str().ok()?.parse().ok()
 }
 
 #[derive(Clone, Copy)]
-struct Limits {
+struct ConnectionLimits {
     window: u32,
     streams: u32,
 }
 
 /// A guard that counts a connection as open until dropped.
-struct OpenConnection(Arc<RpcTally>);
+struct OpenConnection(Arc<RpcStats>);
 
 impl OpenConnection {
-    fn count(tally: &Arc<RpcTally>) -> Self {
+    fn count(tally: &Arc<RpcStats>) -> Self {
         tally.connections.rise();
         Self(tally.clone())
     }

@@ -29,7 +29,7 @@ impl<RT: AsyncRuntime, S> Watched<RT, S> {
     }
 
     /// Resolves to an error once the connection is considered lost.
-    fn poll_silence(&mut self, cx: &mut Context<'_>) -> Poll<io::Error> {
+    fn poll_idle_timeout(&mut self, cx: &mut Context<'_>) -> Poll<io::Error> {
         loop {
             ready!(self.timer.as_mut().poll(cx));
             let silent = RT::Instant::now().saturating_duration_since(self.moved);
@@ -53,7 +53,7 @@ impl<RT: AsyncRuntime, S: AsyncRead + Unpin> AsyncRead for Watched<RT, S> {
             this.moved = RT::Instant::now();
             return Poll::Ready(read);
         }
-        this.poll_silence(cx).map(Err)
+        this.poll_idle_timeout(cx).map(Err)
     }
 }
 
@@ -64,7 +64,7 @@ impl<RT: AsyncRuntime, S: AsyncWrite + Unpin> AsyncWrite for Watched<RT, S> {
         bytes: &[u8],
     ) -> Poll<io::Result<usize>> {
         let written = Pin::new(&mut self.stream).poll_write(cx, bytes);
-        self.note_write(written)
+        self.record_write(written)
     }
 
     fn poll_write_vectored(
@@ -73,7 +73,7 @@ impl<RT: AsyncRuntime, S: AsyncWrite + Unpin> AsyncWrite for Watched<RT, S> {
         bytes: &[io::IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
         let written = Pin::new(&mut self.stream).poll_write_vectored(cx, bytes);
-        self.note_write(written)
+        self.record_write(written)
     }
 
     fn is_write_vectored(&self) -> bool {
@@ -90,7 +90,7 @@ impl<RT: AsyncRuntime, S: AsyncWrite + Unpin> AsyncWrite for Watched<RT, S> {
 }
 
 impl<RT: AsyncRuntime, S> Watched<RT, S> {
-    fn note_write(&mut self, written: Poll<io::Result<usize>>) -> Poll<io::Result<usize>> {
+    fn record_write(&mut self, written: Poll<io::Result<usize>>) -> Poll<io::Result<usize>> {
         if std::mem::replace(&mut self.is_full, written.is_pending()) && written.is_ready() {
             self.moved = RT::Instant::now();
         }

@@ -50,19 +50,20 @@ pub enum Refusal {
     /// cluster's CA.
     Handshake,
     /// The certificate names no principal of this cluster.
-    Stranger,
+    UnknownPrincipal,
     /// The certificate was revoked or belongs to a removed node.
     Dismissed,
 }
 
 impl Refusal {
-    pub const ALL: [Self; 4] = [Self::Full, Self::Handshake, Self::Stranger, Self::Dismissed];
+    pub const ALL: [Self; 4] =
+        [Self::Full, Self::Handshake, Self::UnknownPrincipal, Self::Dismissed];
 
     pub const fn word(self) -> &'static str {
         match self {
             Self::Full => "full",
             Self::Handshake => "handshake",
-            Self::Stranger => "stranger",
+            Self::UnknownPrincipal => "stranger",
             Self::Dismissed => "dismissed",
         }
     }
@@ -70,24 +71,24 @@ impl Refusal {
 
 /// A server's connection and call counters since startup.
 #[derive(Debug)]
-pub struct RpcTally {
+pub struct RpcStats {
     /// Open connections, including those not yet authenticated.
     pub connections: Level,
     refused: [Counter; Refusal::ALL.len()],
     /// Keyed by path, without the leading slash.
-    methods: BTreeMap<&'static str, Arc<MethodTally>>,
-    other: Arc<MethodTally>,
+    methods: BTreeMap<&'static str, Arc<MethodStats>>,
+    other: Arc<MethodStats>,
 }
 
 #[derive(Debug, Default)]
-pub struct MethodTally {
+pub struct MethodStats {
     /// Calls in progress. A stream counts as one call.
     pub in_flight: Level,
     /// Finished calls, by status.
     ended: [Counter; STATUSES.len()],
 }
 
-impl Default for RpcTally {
+impl Default for RpcStats {
     fn default() -> Self {
         let known = proto::METHODS.iter().copied().chain([REFLECTION]);
         Self {
@@ -99,7 +100,7 @@ impl Default for RpcTally {
     }
 }
 
-impl RpcTally {
+impl RpcStats {
     pub fn refused(&self, why: Refusal) {
         self.refused[why as usize].count();
     }
@@ -117,13 +118,13 @@ impl RpcTally {
     }
 
     /// Returns all methods by name, including [`OTHER`].
-    pub fn methods(&self) -> impl Iterator<Item = (&str, &MethodTally)> {
+    pub fn methods(&self) -> impl Iterator<Item = (&str, &MethodStats)> {
         let known = self.methods.iter().map(|(name, method)| (*name, &**method));
         known.chain([(OTHER, &*self.other)])
     }
 }
 
-impl MethodTally {
+impl MethodStats {
     /// Returns the number of finished calls per status name.
     pub fn ended(&self) -> impl Iterator<Item = (&'static str, u64)> {
         STATUSES.iter().zip(&self.ended).map(|(status, counter)| (*status, counter.get()))
@@ -133,7 +134,7 @@ impl MethodTally {
 /// A call in progress, counted as finished when dropped. Without a status, it counts as cancelled.
 #[derive(Debug)]
 pub struct Call {
-    method: Arc<MethodTally>,
+    method: Arc<MethodStats>,
     status: Option<usize>,
 }
 
@@ -163,7 +164,7 @@ impl Drop for Call {
 mod tests {
     use super::*;
 
-    fn ended(tally: &RpcTally, method: &str) -> Vec<(&'static str, u64)> {
+    fn ended(tally: &RpcStats, method: &str) -> Vec<(&'static str, u64)> {
         let (_, counts) = tally.methods().find(|(name, _)| *name == method).unwrap();
         assert_eq!(counts.in_flight.get(), 0);
         counts.ended().filter(|(_, count)| *count > 0).collect()
@@ -171,7 +172,7 @@ mod tests {
 
     #[test]
     fn unknown_methods_share_one_label() {
-        let tally = RpcTally::default();
+        let tally = RpcStats::default();
         let known: Vec<_> = tally.methods().map(|(name, _)| name).collect();
         for method in
             ["quorumcall.api.v1.Commands/Submit", "grpc.health.v1.Health/Check", REFLECTION]
@@ -187,7 +188,7 @@ mod tests {
 
     #[test]
     fn call_is_counted_by_status_or_as_cancelled() {
-        let tally = RpcTally::default();
+        let tally = RpcStats::default();
         let begin = || tally.begin("/quorumcall.api.v1.Commands/Submit");
         for status in ["0", "7", "17", "-1", "seven"] {
             let mut call = begin();

@@ -18,27 +18,27 @@ use tokio::sync::Notify;
 /// Maximum number of concurrent unauthenticated callers. Sites join one at a time.
 pub const UNAUTHENTICATED_MAX: usize = 16;
 /// Idle timeout. A complete request normally arrives within the first few round trips.
-const IDLE_MAX: Duration = Duration::from_secs(5);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Maximum requests per connection. A joining node sends one and retries on a new connection.
 const REQUESTS_MAX: u32 = 8;
 
 /// A server's unauthenticated callers. Clones share state.
 pub struct UnauthenticatedCallers<RT: AsyncRuntime> {
-    inside: Arc<Mutex<Inside<RT>>>,
+    inside: Arc<Mutex<CallerSlots<RT>>>,
 }
 
-struct Inside<RT: AsyncRuntime> {
+struct CallerSlots<RT: AsyncRuntime> {
     next: u64,
     callers: BTreeMap<u64, Arc<UnauthenticatedCaller<RT>>>,
 }
 
 /// The connection of an unauthenticated caller.
 pub(super) struct UnauthenticatedCaller<RT: AsyncRuntime> {
-    presence: Mutex<Presence<RT::Instant>>,
+    presence: Mutex<CallerActivity<RT::Instant>>,
     leave: Notify,
 }
 
-struct Presence<I> {
+struct CallerActivity<I> {
     /// Requests fully received but not yet answered.
     open: u32,
     /// Total requests fully received.
@@ -55,13 +55,13 @@ impl<RT: AsyncRuntime> Clone for UnauthenticatedCallers<RT> {
 
 impl<RT: AsyncRuntime> Default for UnauthenticatedCallers<RT> {
     fn default() -> Self {
-        let inside = Inside { next: 0, callers: BTreeMap::new() };
+        let inside = CallerSlots { next: 0, callers: BTreeMap::new() };
         Self { inside: Arc::new(Mutex::new(inside)) }
     }
 }
 
 impl<RT: AsyncRuntime> UnauthenticatedCallers<RT> {
-    fn lock(&self) -> MutexGuard<'_, Inside<RT>> {
+    fn lock(&self) -> MutexGuard<'_, CallerSlots<RT>> {
         self.inside.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -81,7 +81,7 @@ impl<RT: AsyncRuntime> UnauthenticatedCallers<RT> {
         }
         let number = inside.next;
         inside.next += 1;
-        let presence = Presence { open: 0, made: 0, idle_since: RT::Instant::now() };
+        let presence = CallerActivity { open: 0, made: 0, idle_since: RT::Instant::now() };
         let caller = Arc::new(UnauthenticatedCaller {
             presence: Mutex::new(presence),
             leave: Notify::new(),
@@ -111,7 +111,7 @@ impl<RT: AsyncRuntime> Drop for AdmittedCaller<RT> {
 }
 
 impl<RT: AsyncRuntime> UnauthenticatedCaller<RT> {
-    fn presence(&self) -> MutexGuard<'_, Presence<RT::Instant>> {
+    fn presence(&self) -> MutexGuard<'_, CallerActivity<RT::Instant>> {
         self.presence.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -122,8 +122,8 @@ impl<RT: AsyncRuntime> UnauthenticatedCaller<RT> {
                 let presence = self.presence();
                 let idle = RT::Instant::now().saturating_duration_since(presence.idle_since);
                 match presence.open {
-                    0 => IDLE_MAX.saturating_sub(idle),
-                    _ => IDLE_MAX,
+                    0 => IDLE_TIMEOUT.saturating_sub(idle),
+                    _ => IDLE_TIMEOUT,
                 }
             };
             if left.is_zero() {
@@ -260,8 +260,8 @@ mod tests {
         request.is_here();
         let started = tokio::time::Instant::now();
         assert_eq!(idle.caller().leaves().await, "it was idle");
-        assert_eq!(started.elapsed(), IDLE_MAX);
-        let waits = TokioRuntime::timeout(4 * IDLE_MAX, busy.caller().leaves()).await;
+        assert_eq!(started.elapsed(), IDLE_TIMEOUT);
+        let waits = TokioRuntime::timeout(4 * IDLE_TIMEOUT, busy.caller().leaves()).await;
         assert!(waits.is_err(), "an answer may take its time");
         drop(request);
         assert_eq!(busy.caller().leaves().await, "it was idle");

@@ -29,7 +29,7 @@ pub(crate) async fn read_line(stream: &mut BoxByteStream) -> io::Result<String> 
 
 /// Responds to a `session SECRET` line with the lookup result. On failure, closes the connection
 /// and returns `None`.
-pub(crate) async fn answer_session<T>(
+pub(crate) async fn respond_to_session<T>(
     stream: &mut BoxByteStream,
     found: Result<T, Status>,
 ) -> io::Result<Option<T>> {
@@ -53,5 +53,5 @@ pub(super) async fn visitor(
 ) -> io::Result<Option<Caller>> {
     let line = read_line(stream).await?;
     let secret = line.strip_prefix("session ").unwrap_or_default();
-    answer_session(stream, gate.visitor(secret).await).await
+    respond_to_session(stream, gate.visitor(secret).await).await
 }

@@ -14,20 +14,20 @@ use tonic::Status;
 use tonic::body::Body;
 
 /// A response body that ends when its caller's access is revoked.
-pub(super) struct WhileAdmitted {
+pub(super) struct RevocableBody {
     /// `None` once access has been revoked.
     body: Option<Body>,
     /// Resolves to the reason for the revocation.
     dismissed: BoxFuture<'static, String>,
 }
 
-impl WhileAdmitted {
+impl RevocableBody {
     pub(super) fn new(body: Body, dismissed: BoxFuture<'static, String>) -> Self {
         Self { body: Some(body), dismissed }
     }
 }
 
-impl body::Body for WhileAdmitted {
+impl body::Body for RevocableBody {
     type Data = Bytes;
     type Error = Status;
 
@@ -90,7 +90,7 @@ mod tests {
         let endless = Body::new(Endless(Some(Bytes::from_static(b"first"))));
         let (dismiss, dismissed) = oneshot::channel::<String>();
         let dismissed = Box::pin(async move { dismissed.await.expect("a reason") });
-        let mut answer = WhileAdmitted::new(endless, dismissed);
+        let mut answer = RevocableBody::new(endless, dismissed);
         let mut next = || {
             let frame = poll_fn(|cx| body::Body::poll_frame(Pin::new(&mut answer), cx));
             block_on(frame).map(|frame| frame.expect("a frame"))

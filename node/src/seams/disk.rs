@@ -24,12 +24,12 @@ pub trait Disk: Send + Sync + 'static {
     /// Makes a directory's entries durable.
     fn sync_folder(&self, folder: &str) -> io::Result<()>;
     /// Returns the space on the file system.
-    fn room(&self) -> io::Result<Room>;
+    fn room(&self) -> io::Result<DiskSpace>;
 }
 
 /// File system space, in bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Room {
+pub struct DiskSpace {
     /// Bytes available to the node.
     pub free: u64,
     /// Used plus available bytes, as in the `Use%` of `df`. Excludes reserved space, which can be
@@ -37,7 +37,7 @@ pub struct Room {
     pub size: u64,
 }
 
-impl From<StatVfs> for Room {
+impl From<StatVfs> for DiskSpace {
     fn from(file_system: StatVfs) -> Self {
         let StatVfs { f_frsize, f_blocks, f_bfree, f_bavail, .. } = file_system;
         let used = f_blocks.saturating_sub(f_bfree);
@@ -121,7 +121,7 @@ impl Disk for RealDisk {
         File::open(self.root.join(folder))?.sync_all()
     }
 
-    fn room(&self) -> io::Result<Room> {
+    fn room(&self) -> io::Result<DiskSpace> {
         Ok(rustix::fs::statvfs(&self.root)?.into())
     }
 }
@@ -179,6 +179,6 @@ mod tests {
             f_flag,
             f_namemax,
         };
-        assert_eq!(Room::from(file_system), Room { free: 50 * 4096, size: 250 * 4096 });
+        assert_eq!(DiskSpace::from(file_system), DiskSpace { free: 50 * 4096, size: 250 * 4096 });
     }
 }

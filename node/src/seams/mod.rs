@@ -2,7 +2,7 @@
 //! simulation: wall time ([`WallClock`]), network streams ([`Connector`], [`Listener`]) and files
 //! ([`Disk`]).
 //!
-//! Secrets are stored by [`Keeper`](crate::identity::Keeper). Tasks, monotonic time and randomness
+//! Secrets are stored by [`SecretStore`](crate::identity::SecretStore). Tasks, monotonic time and randomness
 //! come from the runtime ([`openraft_rt::AsyncRuntime`]), and the Raft log from
 //! [`openraft::storage::RaftLogStorage`].
 
@@ -11,7 +11,7 @@ mod disk;
 mod network;
 
 pub use clock::{SystemClock, WallClock};
-pub use disk::{Disk, DiskFile, RealDisk, Room};
+pub use disk::{Disk, DiskFile, DiskSpace, RealDisk};
 pub use network::{
     Accepted, BoxByteStream, ByteStream, Connector, Listener, TcpAcceptor, TcpConnector,
     TcpConnectorFrom,

@@ -34,7 +34,7 @@ pub trait Listener: Send + 'static {
     fn accept(&mut self) -> BoxFuture<'_, io::Result<Accepted>>;
 }
 
-/// Connects over TCP to whichever of a host's addresses responds first. See `first_to_answer`.
+/// Connects over TCP to whichever of a host's addresses responds first. See `happy_eyeballs`.
 #[derive(Clone, Copy, Debug)]
 pub struct TcpConnector;
 
@@ -43,7 +43,7 @@ impl Connector for TcpConnector {
         let address = address.to_owned();
         Box::pin(async move {
             let addresses = lookup_host(&address).await?.collect();
-            let stream = first_to_answer(addresses, TcpStream::connect).await?;
+            let stream = happy_eyeballs(addresses, TcpStream::connect).await?;
             stream.set_nodelay(true)?;
             Ok(Box::new(stream) as BoxByteStream)
         })
@@ -68,7 +68,7 @@ impl Connector for TcpConnectorFrom {
                 let words = format!("{address} has no address of the kind of {source}");
                 return Err(io::Error::new(io::ErrorKind::AddrNotAvailable, words));
             }
-            let stream = first_to_answer(addresses, |to| connect_from(source, to)).await?;
+            let stream = happy_eyeballs(addresses, |to| connect_from(source, to)).await?;
             stream.set_nodelay(true)?;
             Ok(Box::new(stream) as BoxByteStream)
         })
@@ -84,19 +84,19 @@ async fn connect_from(source: IpAddr, to: SocketAddr) -> io::Result<TcpStream> {
 }
 
 /// The connection attempt delay (RFC 8305, section 8).
-const NEXT_ADDRESS_AFTER: Duration = Duration::from_millis(250);
+const CONNECTION_ATTEMPT_DELAY: Duration = Duration::from_millis(250);
 
 /// Connects using Happy Eyeballs (RFC 8305, section 5): starts staggered attempts without
 /// cancelling earlier ones, and returns the first to succeed. A firewall may silently drop IPv6
 /// packets.
-async fn first_to_answer<T, F>(
+async fn happy_eyeballs<T, F>(
     addresses: Vec<SocketAddr>,
     connect: impl Fn(SocketAddr) -> F,
 ) -> io::Result<T>
 where
     F: Future<Output = io::Result<T>>,
 {
-    let mut waiting = families_in_turn(addresses).into_iter();
+    let mut waiting = interleave_families(addresses).into_iter();
     let mut attempts = FuturesUnordered::new();
     let mut failed = io::Error::new(io::ErrorKind::AddrNotAvailable, "the name has no address");
     loop {
@@ -107,7 +107,7 @@ where
                 return future::pending().await;
             }
             #[expect(clippy::disallowed_methods, reason = "real sockets answer in real time")]
-            tokio::time::sleep(NEXT_ADDRESS_AFTER).await;
+            tokio::time::sleep(CONNECTION_ATTEMPT_DELAY).await;
         };
         match future::select(attempts.next(), pin!(patience)).await {
             Either::Left((Some(Ok(connected)), _)) => return Ok(connected),
@@ -119,7 +119,7 @@ where
 }
 
 /// Interleaves IPv6 and IPv4, starting with the family of the first address (RFC 8305, section 4).
-fn families_in_turn(addresses: Vec<SocketAddr>) -> Vec<SocketAddr> {
+fn interleave_families(addresses: Vec<SocketAddr>) -> Vec<SocketAddr> {
     let Some(first) = addresses.first().copied() else { return addresses };
     let (same, other): (Vec<_>, Vec<_>) =
         addresses.into_iter().partition(|address| address.is_ipv4() == first.is_ipv4());
@@ -175,7 +175,7 @@ mod tests {
         };
         let sorted = parse(&["[::1]:1", "[::2]:1", "[::3]:1", "127.0.0.1:1", "127.0.0.2:1"]);
         let turns = parse(&["[::1]:1", "127.0.0.1:1", "[::2]:1", "127.0.0.2:1", "[::3]:1"]);
-        assert_eq!(families_in_turn(sorted), turns);
+        assert_eq!(interleave_families(sorted), turns);
     }
 
     #[cfg(target_os = "linux")] // Elsewhere a full queue refuses, and loopback has one address.
@@ -190,7 +190,7 @@ mod tests {
         let answers = listener.local_addr().unwrap();
 
         let addresses = vec![silent.local_addr().unwrap(), answers];
-        let connected = first_to_answer(addresses, TcpStream::connect).await.unwrap();
+        let connected = happy_eyeballs(addresses, TcpStream::connect).await.unwrap();
         assert_eq!(connected.peer_addr().unwrap(), answers);
     }
 
@@ -201,8 +201,8 @@ mod tests {
         let connect = |to: SocketAddr| async move {
             if to.is_ipv6() { future::pending().await } else { io::Result::Ok(to) }
         };
-        let connected = first_to_answer(addresses.clone(), connect);
-        let connected = TokioRuntime::timeout(2 * NEXT_ADDRESS_AFTER, connected).await;
+        let connected = happy_eyeballs(addresses.clone(), connect);
+        let connected = TokioRuntime::timeout(2 * CONNECTION_ATTEMPT_DELAY, connected).await;
         assert_eq!(connected.expect("in time").unwrap(), addresses[1]);
     }
 
@@ -211,9 +211,9 @@ mod tests {
         let addresses = vec!["127.0.0.1:1".parse().unwrap(), "[::1]:2".parse().unwrap()];
         let refused =
             |to: SocketAddr| async move { Err::<(), _>(io::Error::other(to.to_string())) };
-        let error = first_to_answer(addresses, refused).await.unwrap_err();
+        let error = happy_eyeballs(addresses, refused).await.unwrap_err();
         assert_eq!(error.to_string(), "[::1]:2");
-        let error = first_to_answer(Vec::new(), refused).await.unwrap_err();
+        let error = happy_eyeballs(Vec::new(), refused).await.unwrap_err();
         assert_eq!(error.to_string(), "the name has no address");
     }
 }

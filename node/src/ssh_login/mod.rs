@@ -40,20 +40,20 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tonic::Status;
 
-pub use self::socket::{SOCKET, Socket, Threshold};
-use self::visitors::{Visitor, Visitors};
+pub use self::socket::{LocalAcceptor, SOCKET, Socket};
+use self::visitors::{LocalLogins, Visitor};
 use crate::api::is_admitted;
 use crate::identity::{Credentials, node_of};
 use crate::node::Node;
-use crate::rpc::visit::{answer_session, read_line};
+use crate::rpc::visit::{read_line, respond_to_session};
 use crate::rpc::{Caller, Proof, Server};
 use crate::seams::{BoxByteStream, WallClock};
-use crate::sessions::{Sessions, key_of, new_visit_secret};
+use crate::sessions::{Sessions, key_of, new_ssh_login_secret};
 use crate::shutdown::Shutdown;
 use crate::submit::Answer;
 
 /// Timeout for a connection to send its request.
-const LINE_WITHIN: Duration = Duration::from_secs(5);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 /// Maximum concurrent connections that have not yet sent a request.
 const WAITING_MAX: usize = 256;
 /// How long to wait for a quorum, measured from when one was last confirmed. A login during an
@@ -61,14 +61,14 @@ const WAITING_MAX: usize = 256;
 /// logins do not wait.
 const MAJORITY_WITHIN: Duration = Duration::from_secs(2);
 /// Minimum time allowed for committing a login, since the quorum may have just returned.
-const RECORDED_WITHIN: Duration = Duration::from_millis(500);
+const COMMIT_TIMEOUT_MIN: Duration = Duration::from_millis(500);
 /// Retry interval for committing a login that was accepted without a quorum.
-const RECORD_EVERY: Duration = Duration::from_millis(500);
+const COMMIT_RETRY_INTERVAL: Duration = Duration::from_millis(500);
 /// Delay after `accept` fails.
-const BACK_OFF: Duration = Duration::from_millis(100);
+const ACCEPT_BACK_OFF: Duration = Duration::from_millis(100);
 /// Maximum session length: one shift.
-const STAY_MAX: Duration = Duration::from_millis(SESSION_MAX.0);
-const UNKNOWN_WORD: &str = "the SSH log-in does not know this word";
+const SESSION_DURATION_MAX: Duration = Duration::from_millis(SESSION_MAX.0);
+const UNKNOWN_REQUEST: &str = "the SSH log-in does not know this word";
 
 pub struct SshLogin<RT: AsyncRuntime> {
     pub node: Node<RT>,
@@ -76,7 +76,7 @@ pub struct SshLogin<RT: AsyncRuntime> {
     pub credentials: Credentials,
     pub shutdown: Shutdown,
     sessions: Sessions<RT>,
-    visitors: Mutex<Visitors<RT::Instant>>,
+    visitors: Mutex<LocalLogins<RT::Instant>>,
     places: Arc<Semaphore>,
 }
 
@@ -100,7 +100,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
     }
 
     /// Serves logins until shutdown.
-    pub async fn run(self, mut threshold: Box<dyn Threshold>) {
+    pub async fn run(self, mut threshold: Box<dyn LocalAcceptor>) {
         let login = Arc::new(self);
         loop {
             let next = {
@@ -124,13 +124,13 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
                 }
                 Err(error) => {
                     tracing::warn!(%error, "nobody can come in now");
-                    RT::sleep(BACK_OFF).await;
+                    RT::sleep(ACCEPT_BACK_OFF).await;
                 }
             }
         }
     }
 
-    fn visitors(&self) -> MutexGuard<'_, Visitors<RT::Instant>> {
+    fn visitors(&self) -> MutexGuard<'_, LocalLogins<RT::Instant>> {
         // Poisoning is harmless: each change is a single insertion or removal.
         self.visitors.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -143,7 +143,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         waits: OwnedSemaphorePermit,
     ) -> io::Result<()> {
         let late = |_| io::Error::from(io::ErrorKind::TimedOut);
-        let line = RT::timeout(LINE_WITHIN, read_line(&mut stream)).await.map_err(late)??;
+        let line = RT::timeout(REQUEST_TIMEOUT, read_line(&mut stream)).await.map_err(late)??;
         let words: Vec<&str> = line.split(' ').collect();
         let answer = match words[..] {
             ["key", of, kind, key] => self.key(uid, of, &format!("{kind} {key}")).await,
@@ -154,7 +154,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
                 match self.enter(uid, ticket, connection, &from.join(" ")).await {
                     Ok(session) => {
                         drop(waits);
-                        return self.accompany(stream, &session).await;
+                        return self.hold_session(stream, &session).await;
                     }
                     refused => refused,
                 }
@@ -162,7 +162,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
             ["leave", secret] => self.leave(secret).await,
             ["session", secret] => {
                 let found = self.session(uid, secret).await;
-                let Some((caller, left)) = answer_session(&mut stream, found).await? else {
+                let Some((caller, left)) = respond_to_session(&mut stream, found).await? else {
                     return Ok(());
                 };
                 drop(waits);
@@ -172,7 +172,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
                 }
                 return Ok(());
             }
-            _ => Err(UNKNOWN_WORD.to_owned()),
+            _ => Err(UNKNOWN_REQUEST.to_owned()),
         };
         let answer = answer.unwrap_or_else(|why| format!("refused {why}"));
         stream.write_all(format!("{answer}\n").as_bytes()).await?;
@@ -214,7 +214,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         from: &str,
     ) -> Result<String, String> {
         let uid = may_ask(asks, uid)?;
-        let seconds = |text: &str| text.parse::<u64>().map_err(|_| UNKNOWN_WORD.to_owned());
+        let seconds = |text: &str| text.parse::<u64>().map_err(|_| UNKNOWN_REQUEST.to_owned());
         let (until, from) = (seconds(until)?, LogTime(seconds(from)?.saturating_mul(1_000)));
         let principal = PrincipalId::new(name).map_err(|why| why.to_string())?;
         let (roles, now) = {
@@ -230,7 +230,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
 
     fn expect(&self, uid: u32, caller: Caller, left: Duration) -> String {
         let (ticket, now): (u128, _) = (RT::thread_rng().random(), RT::Instant::now());
-        let visitor = Visitor { uid, caller, until: now + left.min(STAY_MAX) };
+        let visitor = Visitor { uid, caller, until: now + left.min(SESSION_DURATION_MAX) };
         self.visitors().expect(ticket, visitor, now);
         format!("ticket {ticket:032x}")
     }
@@ -253,7 +253,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
             is_admitted(view.centre(), &visitor.caller, self.sessions.now(view.centre()))?;
         }
         let way = Label::new(from).map_err(|why| why.to_string())?;
-        let secret = new_visit_secret::<RT>();
+        let secret = new_ssh_login_secret::<RT>();
         let key = key_of(secret.as_bytes());
         let left = Millis(visitor.until.saturating_duration_since(now).as_millis() as u64);
         let expires = self.sessions.now(self.node.state().view().centre()).plus(left);
@@ -264,7 +264,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         let session = Some(NewSession { key: key.clone(), expires, ssh_key, vouched: false });
         let signs_in =
             Submission::new(principal.clone(), DutyCommand::SignIn { way, session }.into());
-        let patience = self.patience().max(RECORDED_WITHIN);
+        let patience = self.patience().max(COMMIT_TIMEOUT_MIN);
         let recorded = RT::timeout(patience, self.node.router().call(&signs_in)).await;
         match recorded {
             Ok(Answer::Refused { message, .. }) => return Err(message),
@@ -288,7 +288,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
 
     /// Sends the session to the forced command and ends it when that process exits, even if killed.
     /// Node shutdown does not end sessions, as they survive a restart.
-    async fn accompany(&self, mut stream: BoxByteStream, session: &str) -> io::Result<()> {
+    async fn hold_session(&self, mut stream: BoxByteStream, session: &str) -> io::Result<()> {
         let told = stream.write_all(format!("{session}\n").as_bytes()).await;
         let shutdown = pin!(self.shutdown.wait());
         let gone = pin!(async {
@@ -307,7 +307,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
     /// An attempt with an unknown outcome may take effect after the user has left, in which case it
     /// is undone.
     async fn record(&self, uid: u32, key: &PublicKey, signs_in: &Submission) {
-        while self.kept_here(uid, key).is_some() {
+        while self.local_session(uid, key).is_some() {
             // An earlier attempt with an unknown outcome may have succeeded.
             if self.sessions.known(key).is_none() {
                 match self.node.router().call(signs_in).await {
@@ -317,7 +317,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
                         tracing::warn!(%principal, why, "log-in refused when there was a majority");
                     }
                     Answer::Unavailable { .. } | Answer::Unknown { .. } => {
-                        RT::sleep(RECORD_EVERY).await;
+                        RT::sleep(COMMIT_RETRY_INTERVAL).await;
                         continue;
                     }
                 }
@@ -327,7 +327,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
             }
         }
         while self.node.catch_up().await.is_err() {
-            RT::sleep(RECORD_EVERY).await;
+            RT::sleep(COMMIT_RETRY_INTERVAL).await;
         }
         if self.sessions.known(key).is_some() {
             self.sign_out(signs_in.principal.clone(), key.clone()).await;
@@ -337,7 +337,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
     /// Returns a session's owner and remaining lifetime.
     async fn session(&self, uid: u32, secret: &str) -> Result<(Caller, Duration), Status> {
         let key = key_of(secret.as_bytes());
-        match self.kept_here(uid, &key) {
+        match self.local_session(uid, &key) {
             Some(found) if self.sessions.known(&key).is_none() => Ok(found),
             _ => self.sessions.find(&key).await,
         }
@@ -345,7 +345,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
 
     /// Returns the owner and remaining lifetime of a local session that was opened without a
     /// quorum.
-    fn kept_here(&self, uid: u32, key: &PublicKey) -> Option<(Caller, Duration)> {
+    fn local_session(&self, uid: u32, key: &PublicKey) -> Option<(Caller, Duration)> {
         let (visitors, now) = (self.visitors(), RT::Instant::now());
         let Visitor { caller, until, .. } = visitors.find(key, uid, now)?;
         let Caller { principal, proof, .. } = caller.clone();

@@ -14,7 +14,7 @@ use crate::seams::BoxByteStream;
 pub const SOCKET: &str = "ssh";
 
 /// Accepts local connections.
-pub trait Threshold: Send + 'static {
+pub trait LocalAcceptor: Send + 'static {
     /// Accepts the next connection and returns it with the peer's UID.
     fn next(&mut self) -> BoxFuture<'_, io::Result<(BoxByteStream, u32)>>;
 }
@@ -41,7 +41,7 @@ impl Socket {
     }
 }
 
-impl Threshold for Socket {
+impl LocalAcceptor for Socket {
     fn next(&mut self) -> BoxFuture<'_, io::Result<(BoxByteStream, u32)>> {
         Box::pin(async move {
             let (stream, _) = self.listener.accept().await?;

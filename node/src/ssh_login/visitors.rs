@@ -10,10 +10,10 @@ use crate::rpc::Caller;
 
 /// Time allowed between key validation and the start of the forced command, for the handshake and
 /// possibly a second factor.
-const TICKET_FOR: Duration = Duration::from_secs(120);
+const TICKET_LIFETIME: Duration = Duration::from_secs(120);
 /// Maximum number of concurrent tickets, and of sessions. At the limit, the next to expire is
 /// evicted.
-const VISITORS_MAX: usize = 1_024;
+const LOGINS_MAX: usize = 1_024;
 
 /// A user with a ticket or a session.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -32,22 +32,22 @@ struct Ticket<I> {
     connection: Option<String>,
 }
 
-pub(super) struct Visitors<I> {
+pub(super) struct LocalLogins<I> {
     tickets: BTreeMap<u128, Ticket<I>>,
     sessions: BTreeMap<PublicKey, Visitor<I>>,
 }
 
-impl<I> Default for Visitors<I> {
+impl<I> Default for LocalLogins<I> {
     fn default() -> Self {
         Self { tickets: BTreeMap::new(), sessions: BTreeMap::new() }
     }
 }
 
-impl<I: Copy + Ord + Add<Duration, Output = I>> Visitors<I> {
+impl<I: Copy + Ord + Add<Duration, Output = I>> LocalLogins<I> {
     /// Issues a short-lived ticket.
     pub fn expect(&mut self, ticket: u128, visitor: Visitor<I>, now: I) {
-        make_room(&mut self.tickets, |ticket| ticket.until, now);
-        let until = visitor.until.min(now + TICKET_FOR);
+        evict_entries(&mut self.tickets, |ticket| ticket.until, now);
+        let until = visitor.until.min(now + TICKET_LIFETIME);
         self.tickets.insert(ticket, Ticket { visitor, until, connection: None });
     }
 
@@ -76,7 +76,7 @@ impl<I: Copy + Ord + Add<Duration, Output = I>> Visitors<I> {
 
     /// Opens a session that is local to this node.
     pub fn admit(&mut self, key: PublicKey, visitor: Visitor<I>, now: I) {
-        make_room(&mut self.sessions, |visitor| visitor.until, now);
+        evict_entries(&mut self.sessions, |visitor| visitor.until, now);
         self.sessions.insert(key, visitor);
     }
 
@@ -92,13 +92,13 @@ impl<I: Copy + Ord + Add<Duration, Output = I>> Visitors<I> {
 }
 
 /// Removes expired entries and, if the map is still full, the next entry to expire.
-fn make_room<K: Clone + Ord, V, I: Copy + Ord>(
+fn evict_entries<K: Clone + Ord, V, I: Copy + Ord>(
     all: &mut BTreeMap<K, V>,
     until: impl Fn(&V) -> I,
     now: I,
 ) {
     all.retain(|_, value| now < until(value));
-    if all.len() >= VISITORS_MAX {
+    if all.len() >= LOGINS_MAX {
         let first = all.iter().min_by_key(|(_, value)| until(value)).map(|(key, _)| key.clone());
         first.map(|first| all.remove(&first));
     }
@@ -129,22 +129,22 @@ mod tests {
 
     #[test]
     fn ticket_is_bound_to_account_and_first_connection() {
-        let (mut visitors, now) = (Visitors::default(), Instant::now());
+        let (mut visitors, now) = (LocalLogins::default(), Instant::now());
         visitors.expect(7, visitor(1_000, now + SHIFT), now);
         assert_eq!(visitors.enter(7, 1_001, "a", now), None);
         assert_eq!(visitors.enter(8, 1_000, "a", now), None);
         assert_eq!(visitors.enter(7, 1_000, "a", now), Some(visitor(1_000, now + SHIFT)));
-        let later = now + 2 * TICKET_FOR;
+        let later = now + 2 * TICKET_LIFETIME;
         assert!(visitors.enter(7, 1_000, "a", later).is_some(), "on the same connection");
         assert_eq!(visitors.enter(7, 1_000, "b", later), None, "on another one");
         assert_eq!(visitors.enter(7, 1_000, "a", now + SHIFT), None);
         visitors.expect(8, visitor(1_000, now + SHIFT), now);
-        assert_eq!(visitors.enter(8, 1_000, "a", now + TICKET_FOR), None);
+        assert_eq!(visitors.enter(8, 1_000, "a", now + TICKET_LIFETIME), None);
     }
 
     #[test]
     fn ticket_expires_with_its_key() {
-        let (mut visitors, now) = (Visitors::default(), Instant::now());
+        let (mut visitors, now) = (LocalLogins::default(), Instant::now());
         let soon = now + Duration::from_secs(1);
         visitors.expect(7, visitor(1_000, soon), now);
         assert!(visitors.enter(7, 1_000, "a", now).is_some());
@@ -153,7 +153,7 @@ mod tests {
 
     #[test]
     fn session_ends_on_expiry_logout_or_eviction() {
-        let (mut visitors, now) = (Visitors::default(), Instant::now());
+        let (mut visitors, now) = (LocalLogins::default(), Instant::now());
         visitors.admit(key(0), visitor(1, now + SHIFT), now);
         assert!(
             visitors.find(&key(0), 1, now).is_some() && visitors.find(&key(0), 2, now).is_none()
@@ -162,7 +162,7 @@ mod tests {
         visitors.leave(&key(0));
         assert!(visitors.find(&key(0), 1, now).is_none());
         visitors.admit(key(0), visitor(1, now + Duration::from_secs(1)), now);
-        for number in 1..=VISITORS_MAX as u128 {
+        for number in 1..=LOGINS_MAX as u128 {
             visitors.admit(key(number), visitor(1, now + SHIFT), now);
         }
         assert!(

@@ -50,7 +50,7 @@ pub enum StorageError {
         what: String,
     },
     /// The log directory contains an unexpected, possibly misnamed file.
-    StrangeFile {
+    UnexpectedFile {
         file: String,
     },
     /// Another process has the log open.
@@ -58,7 +58,7 @@ pub enum StorageError {
         file: String,
     },
     /// The log rejected a request that is inconsistent with its contents.
-    LogRefused {
+    LogRejected {
         file: String,
         action: &'static str,
         what: String,
@@ -75,7 +75,7 @@ pub enum StorageError {
         known: u32,
     },
     /// A peer sent an invalid snapshot.
-    SnapshotRefused {
+    SnapshotRejected {
         file: String,
         what: String,
     },
@@ -111,7 +111,7 @@ pub enum StorageError {
         what: String,
     },
     /// The data directory belongs to another node.
-    MarkerOfAnother {
+    ForeignMarker {
         file: String,
         /// The actual and the expected identity.
         what: String,
@@ -138,9 +138,9 @@ impl StorageError {
             Self::LogDamaged { file, at, what } => {
                 format!("{file} is damaged at byte {at}: {what}")
             }
-            Self::StrangeFile { file } => format!("{file} does not belong to the log"),
+            Self::UnexpectedFile { file } => format!("{file} does not belong to the log"),
             Self::LogInUse { file } => format!("{file} is locked by another process"),
-            Self::LogRefused { file, action, what } => {
+            Self::LogRejected { file, action, what } => {
                 format!("the log in {file} refused to {action}: {what}")
             }
             Self::SnapshotDamaged { file, what } => format!("{file} is damaged: {what}"),
@@ -148,7 +148,7 @@ impl StorageError {
                 "the cluster goes by version {version} of the rules, this program knows version \
                  {known}"
             ),
-            Self::SnapshotRefused { file, what } => {
+            Self::SnapshotRejected { file, what } => {
                 format!("the snapshot received as {file} is refused: {what}")
             }
             Self::SegmentDamaged { file, what } => format!("{file} is damaged: {what}"),
@@ -164,7 +164,7 @@ impl StorageError {
                 format!("this node is indexing its records, {segments} files are left")
             }
             Self::BadCursor { what } => format!("{what} is no place to go on from"),
-            Self::MarkerOfAnother { file, what } => format!("{file} is of another node: {what}"),
+            Self::ForeignMarker { file, what } => format!("{file} is of another node: {what}"),
         }
     }
 
@@ -187,12 +187,12 @@ impl StorageError {
                  the folder, let it join the cluster anew with an empty data folder and another \
                  address, and then remove the old node"
             }
-            Self::StrangeFile { .. } => {
+            Self::UnexpectedFile { .. } => {
                 "if it is a part of the log under a wrong name, give it its name back, otherwise \
                  move it out of the folder"
             }
             Self::LogInUse { .. } => "stop the other node that uses this folder",
-            Self::LogRefused { .. } => {
+            Self::LogRejected { .. } => {
                 "this is a fault of the program: keep a copy of the folder, report it and start \
                  the node again"
             }
@@ -203,7 +203,7 @@ impl StorageError {
             Self::RulesUnknown { .. } => {
                 "install the newer program on this node and start it again; it goes on from here"
             }
-            Self::SnapshotRefused { .. } => {
+            Self::SnapshotRejected { .. } => {
                 "it is sent again by itself; if it stays so, look at the disk of the node that \
                  sends it"
             }
@@ -218,7 +218,7 @@ impl StorageError {
             }
             Self::Unindexed { .. } => "ask another node, or this one again in a minute",
             Self::BadCursor { .. } => "ask for the first page again",
-            Self::MarkerOfAnother { .. } => {
+            Self::ForeignMarker { .. } => {
                 "mount the disk of this node, or put node.toml and node.identity into the folder \
                  of theirs"
             }
@@ -234,14 +234,14 @@ impl StorageError {
             Self::MarkerExists { .. } => "E-MARKER-EXISTS",
             Self::NoMarker { .. } => "E-NO-MARKER",
             Self::MarkerDamaged { .. } => "E-MARKER-DAMAGED",
-            Self::MarkerOfAnother { .. } => "E-MARKER-OF-ANOTHER",
+            Self::ForeignMarker { .. } => "E-MARKER-OF-ANOTHER",
             Self::LogDamaged { .. } => "E-LOG-DAMAGED",
-            Self::StrangeFile { .. } => "E-STRANGE-FILE",
+            Self::UnexpectedFile { .. } => "E-STRANGE-FILE",
             Self::LogInUse { .. } => "E-LOG-IN-USE",
-            Self::LogRefused { .. } => "E-LOG-REFUSED",
+            Self::LogRejected { .. } => "E-LOG-REFUSED",
             Self::SnapshotDamaged { .. } => "E-SNAPSHOT-DAMAGED",
             Self::RulesUnknown { .. } => "E-RULES-UNKNOWN",
-            Self::SnapshotRefused { .. } => "E-SNAPSHOT-REFUSED",
+            Self::SnapshotRejected { .. } => "E-SNAPSHOT-REFUSED",
             Self::SegmentDamaged { .. } => "E-SEGMENT-DAMAGED",
             Self::SegmentMissing { .. } => "E-SEGMENT-MISSING",
             Self::SegmentOutOfOrder { .. } => "E-SEGMENT-OUT-OF-ORDER",
@@ -297,14 +297,14 @@ impl StorageError {
             Self::MarkerExists { file: file() },
             Self::NoMarker { file: file() },
             Self::MarkerDamaged { file: file(), what: what() },
-            Self::MarkerOfAnother { file: file(), what: what() },
+            Self::ForeignMarker { file: file(), what: what() },
             Self::LogDamaged { file: file(), at: 1, what: what() },
-            Self::StrangeFile { file: file() },
+            Self::UnexpectedFile { file: file() },
             Self::LogInUse { file: file() },
-            Self::LogRefused { file: file(), action: "append", what: what() },
+            Self::LogRejected { file: file(), action: "append", what: what() },
             Self::SnapshotDamaged { file: file(), what: what() },
             Self::RulesUnknown { version: 2, known: 1 },
-            Self::SnapshotRefused { file: file(), what: what() },
+            Self::SnapshotRejected { file: file(), what: what() },
             Self::SegmentDamaged { file: file(), what: what() },
             Self::SegmentMissing { folder: file(), from: 1, to: 2 },
             Self::SegmentOutOfOrder { folder: file(), from: 1, to: 2, covered_to: 3 },

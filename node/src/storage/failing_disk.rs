@@ -5,7 +5,7 @@ use std::ops::Range;
 use std::path::Path;
 use std::sync::{Arc, Mutex};
 
-use crate::seams::{Disk, DiskFile, RealDisk, Room};
+use crate::seams::{Disk, DiskFile, DiskSpace, RealDisk};
 
 /// A disk that fails selected reads and selected changes (writes, syncs, creations, renames and
 /// removals). A failed write stores half of its bytes. Clones share state.
@@ -43,12 +43,12 @@ impl FailingDisk {
         *self.reads.lock().unwrap() = Calls { count: 0, failing: 0..number };
     }
 
-    fn hold(&self, file: Box<dyn DiskFile>) -> Box<dyn DiskFile> {
+    fn wrap_file(&self, file: Box<dyn DiskFile>) -> Box<dyn DiskFile> {
         Box::new(FailingFile { file, disk: self.clone() })
     }
 }
 
-fn call(calls: &Mutex<Calls>) -> io::Result<()> {
+fn count_call(calls: &Mutex<Calls>) -> io::Result<()> {
     let mut calls = calls.lock().unwrap();
     let number = calls.count;
     calls.count += 1;
@@ -64,29 +64,29 @@ impl Disk for FailingDisk {
     }
 
     fn create(&self, path: &str) -> io::Result<Box<dyn DiskFile>> {
-        call(&self.changes)?;
-        Ok(self.hold(self.disk.create(path)?))
+        count_call(&self.changes)?;
+        Ok(self.wrap_file(self.disk.create(path)?))
     }
 
     fn open(&self, path: &str) -> io::Result<Box<dyn DiskFile>> {
-        Ok(self.hold(self.disk.open(path)?))
+        Ok(self.wrap_file(self.disk.open(path)?))
     }
 
     fn rename(&self, from: &str, to: &str) -> io::Result<()> {
-        call(&self.changes)?;
+        count_call(&self.changes)?;
         self.disk.rename(from, to)
     }
 
     fn remove(&self, path: &str) -> io::Result<()> {
-        call(&self.changes)?;
+        count_call(&self.changes)?;
         self.disk.remove(path)
     }
 
     fn sync_folder(&self, _: &str) -> io::Result<()> {
-        call(&self.changes)
+        count_call(&self.changes)
     }
 
-    fn room(&self) -> io::Result<Room> {
+    fn room(&self) -> io::Result<DiskSpace> {
         self.disk.room()
     }
 }
@@ -98,14 +98,14 @@ struct FailingFile {
 
 impl DiskFile for FailingFile {
     fn write_at(&mut self, offset: u64, bytes: &[u8]) -> io::Result<()> {
-        let changed = call(&self.disk.changes);
+        let changed = count_call(&self.disk.changes);
         let written = if changed.is_ok() { bytes } else { &bytes[..bytes.len() / 2] };
         self.file.write_at(offset, written)?;
         changed
     }
 
     fn read_at(&self, offset: u64, buffer: &mut [u8]) -> io::Result<usize> {
-        call(&self.disk.reads)?;
+        count_call(&self.disk.reads)?;
         self.file.read_at(offset, buffer)
     }
 
@@ -114,6 +114,6 @@ impl DiskFile for FailingFile {
     }
 
     fn sync(&mut self) -> io::Result<()> {
-        call(&self.disk.changes)
+        count_call(&self.disk.changes)
     }
 }

@@ -48,7 +48,7 @@ impl<W> Progress<W> {
 
     /// Ends the scan, recording that all customers erased up to entry `up_to` have been removed.
     pub(super) fn finish(&mut self, disk: &dyn Disk, up_to: u64) -> Result<(), StorageError> {
-        write(disk, self.folder, up_to)?;
+        write_progress(disk, self.folder, up_to)?;
         (self.done, self.walk) = (up_to, None);
         Ok(())
     }
@@ -70,7 +70,7 @@ fn remove(disk: &dyn Disk, folder: &str) -> Result<(), StorageError> {
     }
 }
 
-fn write(disk: &dyn Disk, folder: &str, up_to: u64) -> Result<(), StorageError> {
+fn write_progress(disk: &dyn Disk, folder: &str, up_to: u64) -> Result<(), StorageError> {
     let temporary = format!("{FORGOTTEN_FILE}{TEMPORARY}");
     let full = path(folder, &temporary);
     let mut file = disk.create(&full).map_err(StorageError::io("create", &full))?;

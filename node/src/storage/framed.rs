@@ -30,7 +30,7 @@ pub(crate) const MESSAGE_BYTES_MAX: usize = 1 << 20;
 pub(crate) const TEMPORARY: &str = ".tmp";
 /// Bytes of a large file written between syncs. Each sync stalls the log's own syncs, and therefore
 /// commands, by about 80 ms per 40 MB (`node/benches/snapshot_stall.rs`).
-const SYNCED_AT_ONCE: u64 = 4 << 20;
+const BYTES_PER_SYNC: u64 = 4 << 20;
 
 /// Decodes one version of a message, or describes why it cannot.
 pub(crate) type Reader<T> = fn(&[u8]) -> Result<T, String>;
@@ -172,12 +172,12 @@ fn write_parts<'a>(
 /// After an error the file must be discarded, because a later sync may succeed despite lost bytes.
 pub(crate) fn write_part(file: &mut dyn DiskFile, at: u64, part: &[u8]) -> io::Result<()> {
     file.write_at(at, part)?;
-    let is_due = (at + part.len() as u64) / SYNCED_AT_ONCE > at / SYNCED_AT_ONCE;
+    let is_due = (at + part.len() as u64) / BYTES_PER_SYNC > at / BYTES_PER_SYNC;
     if is_due { file.sync() } else { Ok(()) }
 }
 
 /// Removes the temporary file if `done` is an error, so that it does not hold space on a full disk.
-fn or_remove(
+fn remove_on_error(
     disk: &dyn Disk,
     temporary: &str,
     done: Result<(), StorageError>,
@@ -202,21 +202,21 @@ pub(crate) fn write_synced<'a>(
     let written = write_parts(disk, temporary, parts);
     let sync =
         |mut file: Box<dyn DiskFile>| file.sync().map_err(StorageError::io("sync", temporary));
-    or_remove(disk, temporary, written.and_then(sync))
+    remove_on_error(disk, temporary, written.and_then(sync))
 }
 
 /// Writes and syncs a temporary file, then renames it to `name`.
-pub(crate) fn write_whole<'a>(
+pub(crate) fn write_atomically<'a>(
     disk: &dyn Disk,
     temporary: &str,
     name: &str,
     parts: impl IntoIterator<Item = &'a [u8]>,
 ) -> Result<(), StorageError> {
     write_synced(disk, temporary, parts)?;
-    or_remove(disk, temporary, rename(disk, temporary, name))
+    remove_on_error(disk, temporary, rename(disk, temporary, name))
 }
 
-/// Like [`write_whole`], but without syncing. After a power cut, any of the file's bytes may be
+/// Like [`write_atomically`], but without syncing. After a power cut, any of the file's bytes may be
 /// missing.
 pub(crate) fn write_unsynced<'a>(
     disk: &dyn Disk,
@@ -225,12 +225,12 @@ pub(crate) fn write_unsynced<'a>(
     parts: impl IntoIterator<Item = &'a [u8]>,
 ) -> Result<(), StorageError> {
     let written = write_parts(disk, temporary, parts);
-    or_remove(disk, temporary, written.and_then(|_| rename(disk, temporary, name)))
+    remove_on_error(disk, temporary, written.and_then(|_| rename(disk, temporary, name)))
 }
 
 /// Like `write_unsynced`, with the contents produced by `write`. Returns `false`, leaving no file,
 /// if `write` does.
-pub(crate) fn write_unsynced_by(
+pub(crate) fn write_unsynced_with(
     disk: &dyn Disk,
     temporary: &str,
     name: &str,
@@ -239,7 +239,7 @@ pub(crate) fn write_unsynced_by(
     let file = disk.create(temporary).map_err(StorageError::io("create", temporary));
     let written = file.and_then(|mut file| write(&mut *file));
     if written.as_ref().is_ok_and(|is_written| *is_written) {
-        or_remove(disk, temporary, rename(disk, temporary, name))?;
+        remove_on_error(disk, temporary, rename(disk, temporary, name))?;
     } else {
         // The file may not exist.
         let _ = disk.remove(temporary);

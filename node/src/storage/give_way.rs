@@ -16,7 +16,7 @@ thread_local! {
     static IS_URGENT: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Yields the CPU, unless the current work is [urgent](urgently).
+/// Yields the CPU, unless the current work is [urgent](without_yielding).
 pub(crate) fn give_way() {
     if !IS_URGENT.get() {
         thread::yield_now();
@@ -24,7 +24,7 @@ pub(crate) fn give_way() {
 }
 
 /// Runs `work` with yielding disabled.
-pub(crate) fn urgently<T>(work: impl FnOnce() -> T) -> T {
+pub(crate) fn without_yielding<T>(work: impl FnOnce() -> T) -> T {
     let before = IS_URGENT.replace(true);
     let done = work();
     IS_URGENT.set(before);

@@ -51,7 +51,7 @@ mod tests;
 
 pub use disk_identity::DiskIdentity;
 pub use error::StorageError;
-pub(crate) use give_way::{give_way, urgently};
+pub(crate) use give_way::{give_way, without_yielding};
 pub use log::{FileLog, LogSettings};
 pub use records::{RecordStore, SortedIndex};
 pub use snapshots::{Payload, Snapshot, SnapshotReceiver, SnapshotStore, SnapshotWriter};

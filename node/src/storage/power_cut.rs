@@ -5,7 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use crate::seams::{Disk, DiskFile, RealDisk, Room};
+use crate::seams::{Disk, DiskFile, DiskSpace, RealDisk};
 
 /// A disk that stores a limited number of bytes and fails every change after that.
 pub struct PowerCut {
@@ -21,7 +21,7 @@ impl PowerCut {
     }
 }
 
-fn powered(left: &AtomicUsize) -> io::Result<()> {
+fn check_power(left: &AtomicUsize) -> io::Result<()> {
     match left.load(Ordering::Relaxed) {
         0 => Err(io::Error::other("the power has failed")),
         _ => Ok(()),
@@ -34,8 +34,8 @@ impl Disk for PowerCut {
     }
 
     fn create(&self, path: &str) -> io::Result<Box<dyn DiskFile>> {
-        powered(&self.left)?;
-        Ok(Box::new(CutFile { file: self.disk.create(path)?, left: self.left.clone() }))
+        check_power(&self.left)?;
+        Ok(Box::new(PowerCutFile { file: self.disk.create(path)?, left: self.left.clone() }))
     }
 
     fn open(&self, path: &str) -> io::Result<Box<dyn DiskFile>> {
@@ -43,37 +43,37 @@ impl Disk for PowerCut {
     }
 
     fn rename(&self, from: &str, to: &str) -> io::Result<()> {
-        powered(&self.left)?;
+        check_power(&self.left)?;
         self.disk.rename(from, to)
     }
 
     fn remove(&self, path: &str) -> io::Result<()> {
-        powered(&self.left)?;
+        check_power(&self.left)?;
         self.disk.remove(path)
     }
 
     /// Writes are modelled as immediately durable.
     fn sync_folder(&self, _: &str) -> io::Result<()> {
-        powered(&self.left)
+        check_power(&self.left)
     }
 
-    fn room(&self) -> io::Result<Room> {
+    fn room(&self) -> io::Result<DiskSpace> {
         self.disk.room()
     }
 }
 
-struct CutFile {
+struct PowerCutFile {
     file: Box<dyn DiskFile>,
     left: Arc<AtomicUsize>,
 }
 
-impl DiskFile for CutFile {
+impl DiskFile for PowerCutFile {
     fn write_at(&mut self, offset: u64, bytes: &[u8]) -> io::Result<()> {
         let left = self.left.load(Ordering::Relaxed);
         let written = left.min(bytes.len());
         self.left.store(left - written, Ordering::Relaxed);
         self.file.write_at(offset, &bytes[..written])?;
-        if written < bytes.len() { powered(&self.left) } else { Ok(()) }
+        if written < bytes.len() { check_power(&self.left) } else { Ok(()) }
     }
 
     fn read_at(&self, offset: u64, buffer: &mut [u8]) -> io::Result<usize> {
@@ -85,6 +85,6 @@ impl DiskFile for CutFile {
     }
 
     fn sync(&mut self) -> io::Result<()> {
-        powered(&self.left)
+        check_power(&self.left)
     }
 }

@@ -24,18 +24,18 @@ use crate::seams::Disk;
 /// The outbox subdirectory of the data directory.
 pub const READ_FOLDER: &str = "reads";
 /// Repeated reads within one clock hour are audited once, because screens poll every few seconds.
-const TOLD_ONCE_IN_MS: u64 = 3_600_000;
+const DEDUP_WINDOW_MS: u64 = 3_600_000;
 
 /// The reads audited in one clock hour, by principal.
 #[derive(Default)]
-struct Told {
+struct AuditedReads {
     hour: u64,
     by: BTreeMap<PrincipalId, BTreeSet<String>>,
 }
 
-pub struct ReadTraces {
+pub struct ReadAuditOutbox {
     disk: Arc<dyn Disk>,
-    told: Mutex<Told>,
+    told: Mutex<AuditedReads>,
     /// Held while files are written or read, so a partial file can only be left by a crash.
     files: Mutex<()>,
     proposed_key: OnceLock<u128>,
@@ -43,7 +43,7 @@ pub struct ReadTraces {
     pub added: Notify,
 }
 
-impl ReadTraces {
+impl ReadAuditOutbox {
     pub fn new(disk: Arc<dyn Disk>) -> Self {
         let (told, files) = (Mutex::default(), Mutex::default());
         Self { disk, told, files, proposed_key: OnceLock::new(), added: Notify::new() }
@@ -56,12 +56,12 @@ impl ReadTraces {
     }
 
     /// Returns the reads audited in the hour of `now_ms`.
-    fn told(&self, now_ms: u64) -> MutexGuard<'_, Told> {
+    fn told(&self, now_ms: u64) -> MutexGuard<'_, AuditedReads> {
         // Poisoning is harmless: each change is a single insertion or a reset.
         let mut told = self.told.lock().unwrap_or_else(PoisonError::into_inner);
-        let hour = now_ms / TOLD_ONCE_IN_MS;
+        let hour = now_ms / DEDUP_WINDOW_MS;
         if told.hour != hour {
-            *told = Told { hour, by: BTreeMap::new() };
+            *told = AuditedReads { hour, by: BTreeMap::new() };
         }
         told
     }
@@ -103,7 +103,7 @@ impl ReadTraces {
     /// # Errors
     ///
     /// Returns [`StorageError::Io`].
-    pub fn add_always(&self, read: &Submission, now_ms: u64) -> Result<(), StorageError> {
+    pub fn add_without_dedup(&self, read: &Submission, now_ms: u64) -> Result<(), StorageError> {
         let files = self.files();
         self.write(read, now_ms)?;
         drop(files);
@@ -178,14 +178,14 @@ mod tests {
     fn pending_audit_entries_survive_restart() {
         let folder = tempfile::tempdir().unwrap();
         let disk: Arc<dyn Disk> = Arc::new(RealDisk::new(folder.path()));
-        let traces = ReadTraces::new(disk.clone());
+        let traces = ReadAuditOutbox::new(disk.clone());
         assert!(traces.first().unwrap().is_none());
         traces.add(&read("call-1"), "call-1".into(), 5_000).unwrap();
         traces.add(&read("call-2"), "call-2".into(), 6_000).unwrap();
         // A partial file left by a crash.
         std::fs::write(folder.path().join(READ_FOLDER).join("0"), [0xff]).unwrap();
 
-        let traces = ReadTraces::new(disk);
+        let traces = ReadAuditOutbox::new(disk);
         for contact in ["call-1", "call-2"] {
             let (path, kept) = traces.first().unwrap().unwrap();
             assert_eq!(kept, read(contact));
@@ -198,7 +198,7 @@ mod tests {
     fn concurrent_add_and_drain_loses_nothing() {
         const COUNT: u64 = 100;
         let folder = tempfile::tempdir().unwrap();
-        let traces = ReadTraces::new(Arc::new(RealDisk::new(folder.path())));
+        let traces = ReadAuditOutbox::new(Arc::new(RealDisk::new(folder.path())));
         std::thread::scope(|scope| {
             let adding = scope.spawn(|| {
                 for n in 0..COUNT {
@@ -225,7 +225,7 @@ mod tests {
     #[test]
     fn repeated_read_is_audited_once_per_hour() {
         let folder = tempfile::tempdir().unwrap();
-        let traces = ReadTraces::new(Arc::new(RealDisk::new(folder.path())));
+        let traces = ReadAuditOutbox::new(Arc::new(RealDisk::new(folder.path())));
         let (vera, olena) = (PrincipalId::new("vera").unwrap(), PrincipalId::new("olena").unwrap());
         assert!(!traces.is_told(&vera, "call-1", 5_000));
         traces.add(&read("call-1"), "call-1".into(), 5_000).unwrap();

@@ -8,12 +8,12 @@ use std::{fs, io};
 use acd::event::Event;
 use acd::time::{LogTime, Millis};
 
-use super::events::{EVENT_FOLDER, EntryEvents, EventStore, KeepEvents};
+use super::events::{EVENT_DIR, EntryEvents, EventRetention, EventStore};
 use super::*;
 use crate::raft::SnapshotMeta;
-use crate::seams::{Disk, DiskFile, RealDisk, Room};
+use crate::seams::{Disk, DiskFile, DiskSpace, RealDisk};
 
-const KEEP: KeepEvents = KeepEvents { time: Millis::days(3), bytes: 1 << 30 };
+const KEEP: EventRetention = EventRetention { time: Millis::days(3), bytes: 1 << 30 };
 
 /// A disk that records its calls.
 #[derive(Clone)]
@@ -114,7 +114,7 @@ impl Disk for Watched {
         self.disk.sync_folder(folder)
     }
 
-    fn room(&self) -> io::Result<Room> {
+    fn room(&self) -> io::Result<DiskSpace> {
         self.disk.room()
     }
 }
@@ -157,14 +157,14 @@ fn snapshot_is_synced_before_rename() {
     writer.write(b"two").unwrap();
     let snapshot = writer.finish().unwrap();
     let name = "00000000000000000000-00000000000000000000-00000000000000000000.snap";
-    disk.must_have_published(snapshots::SNAPSHOT_FOLDER, name);
+    disk.must_have_published(snapshots::SNAPSHOT_DIR, name);
 
     let mut receiver = store.receiver().unwrap();
     let mut bytes = vec![0; snapshot.length() as usize];
     snapshot.read_raw(0, &mut bytes).unwrap();
     receiver.write(&bytes).unwrap();
     receiver.finish().unwrap().keep().unwrap();
-    disk.must_have_published(snapshots::SNAPSHOT_FOLDER, name);
+    disk.must_have_published(snapshots::SNAPSHOT_DIR, name);
 }
 
 #[test]
@@ -190,7 +190,7 @@ fn record_segment_is_synced_before_rename() {
     let store = RecordStore::open(Arc::new(disk.clone()), index).unwrap();
     store.write_segment(3..=7, vec![]).unwrap();
     let name = "00000000000000000003-00000000000000000007.seg";
-    disk.must_have_published(records::RECORD_FOLDER, name);
+    disk.must_have_published(records::RECORD_DIR, name);
 }
 
 #[test]
@@ -199,13 +199,13 @@ fn events_are_durable_before_a_snapshot() {
     let store = EventStore::open(Arc::new(disk.clone()), KEEP);
     while store.sync_next(7).unwrap() {}
     let name = "00000000000000000000-00000000000000000007.events";
-    let file = framed::path(EVENT_FOLDER, name);
+    let file = framed::path(EVENT_DIR, name);
     let calls = std::mem::take(&mut *disk.calls.lock().unwrap());
     let [Call::Write(_), .., Call::Rename(_, named), synced, folder, above] = &calls[..] else {
         panic!("{calls:?}");
     };
     assert_eq!((named, synced), (&file, &Call::Sync(file.clone())));
-    assert_eq!(*folder, Call::SyncFolder(EVENT_FOLDER.into()));
+    assert_eq!(*folder, Call::SyncFolder(EVENT_DIR.into()));
     assert_eq!(*above, Call::SyncFolder(String::new()));
 }
 
@@ -230,7 +230,7 @@ fn timeline_after_a_power_cut(snapshot: Option<u64>, expired: u64, lost: usize) 
     }
     store.expire(LogTime(KEEP.time.0 + 3 * expired));
     drop(store);
-    if let Some(file) = disk.unsynced(EVENT_FOLDER).get(lost) {
+    if let Some(file) = disk.unsynced(EVENT_DIR).get(lost) {
         fs::remove_file(folder.path().join(file)).unwrap();
     }
 
@@ -242,7 +242,7 @@ fn timeline_after_a_power_cut(snapshot: Option<u64>, expired: u64, lost: usize) 
     // The log replays everything after the snapshot.
     note(&store, snapshot.map_or(0, |last| last + 1)..=12);
     let mut timeline = Vec::new();
-    store.visit_back(LogTime(0)..LogTime(u64::MAX), None, |entry| {
+    store.visit_newest_first(LogTime(0)..LogTime(u64::MAX), None, |entry| {
         timeline.push(entry.index);
         ControlFlow::Continue(())
     });
@@ -272,5 +272,5 @@ fn screens_are_synced_before_rename() {
         let screen = "shown".into();
         store.keep(screens::KeptScreen { at: LogTime(at), screen }).unwrap();
     }
-    disk.must_have_named(screens::SCREEN_FOLDER, "00000000000000000000.screens", &[]);
+    disk.must_have_named(screens::SCREEN_DIR, "00000000000000000000.screens", &[]);
 }

@@ -27,9 +27,9 @@ pub(super) struct Rate {
 
 /// The limit for agent logins: 10,000 in 10 s, a third of the maximum wait. Per node, that is 1 %
 /// of a cluster's 100,000 commands per second. The wait queue is as long as the connection limit.
-pub(super) const LOG_INS: Rate = Rate { per_second: 1_000, at_once: 64, waiting_max: 16_384 };
+pub(super) const LOGIN_RATE: Rate = Rate { per_second: 1_000, at_once: 64, waiting_max: 16_384 };
 /// The limit for ingresses. They are few, and each disconnect costs a scan of all contacts.
-pub(super) const ATTACHMENTS: Rate = Rate { per_second: 100, at_once: 16, waiting_max: 1_024 };
+pub(super) const ATTACH_RATE: Rate = Rate { per_second: 100, at_once: 16, waiting_max: 1_024 };
 
 pub(super) struct Admission<RT: AsyncRuntime> {
     rate: Rate,
@@ -169,7 +169,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn ten_thousand_logins_take_about_ten_seconds() {
-        let all = entered(&open(LOG_INS), 10_000).await;
+        let all = entered(&open(LOGIN_RATE), 10_000).await;
         let (_, last) = all[9_999];
         assert!((9_800..=11_000).contains(&last), "{last}");
     }

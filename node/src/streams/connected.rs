@@ -45,14 +45,14 @@ mod tests;
 pub(super) use guards::{SessionGuard, StreamGuard};
 
 /// Capacity of a desktop's outbox: three messages for each of an agent's at most 80 contacts.
-pub(super) const DESKTOP_WAITING_MAX: usize = 256;
+pub(super) const DESKTOP_OUTBOX_MAX: usize = 256;
 /// Capacity of an ingress's outbox: 0.4 s at 10,000 events per second.
-pub(super) const INGRESS_WAITING_MAX: usize = 4_096;
+pub(super) const INGRESS_OUTBOX_MAX: usize = 4_096;
 /// Maximum streams from one ingress to one node. Two are normal while its process is being
 /// replaced, and more indicate a leak.
 pub(super) const STREAMS_PER_INGRESS_MAX: usize = 16;
 /// Number of sessions resynchronised per acquisition of the state lock. Each takes about 2 µs.
-const LISTED_AT_ONCE: usize = 256;
+const RESYNC_BATCH: usize = 256;
 
 pub(super) struct Connected {
     node: NodeId,
@@ -99,7 +99,7 @@ struct Stream {
 
 /// Why a stream was rejected: the ingress has too many, or the node is shutting down.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum NoPlace {
+pub(super) enum StreamRejection {
     TooMany,
     Closed,
 }
@@ -135,7 +135,7 @@ impl Connected {
             match next {
                 Select2::First(()) => return,
                 Select2::Second(Ok(entry)) => self.tell(&entry),
-                Select2::Second(Err(Ended::Compacted | Ended::Behind)) => watch = self.list_anew(),
+                Select2::Second(Err(Ended::Compacted | Ended::Behind)) => watch = self.resync_all(),
                 // The node has stopped or halted, so no more events will arrive.
                 Select2::Second(Err(Ended::Closed)) => {
                     self.close();
@@ -149,7 +149,7 @@ impl Connected {
     fn tell(&self, entry: &EntryEvents) {
         let mut routes = self.routes();
         let routes = &mut *routes;
-        if routes.nobody_cares() {
+        if routes.has_no_subscribers() {
             return;
         }
         let view = self.state.view();
@@ -163,7 +163,7 @@ impl Connected {
                     let live = centre.contact(contact);
                     if !routes.sessions.is_empty() {
                         let agent = agent_of(centre, live, what).into_iter();
-                        for agent in agent.chain(colleagues_of(centre, live, what)) {
+                        for agent in agent.chain(affected_agents(centre, live, what)) {
                             if routes.sessions.contains_key(agent) {
                                 touched.entry(agent.clone()).or_default();
                             }
@@ -176,7 +176,7 @@ impl Connected {
                         let is_idle = front_end.tell(ingress, entry.index, event);
                         if is_idle {
                             let ingress = ingress.clone();
-                            routes.stream_is_gone(&self.reports, &ingress);
+                            routes.on_stream_closed(&self.reports, &ingress);
                         }
                     }
                 }
@@ -196,13 +196,13 @@ impl Connected {
         for (agent, why_offline) in touched {
             let by = forced_out.get(&agent).copied();
             routes.look_at(self, &view, &agent, why_offline, by);
-            routes.check_doubt(self, centre, &agent);
+            routes.check_in_doubt_login(self, centre, &agent);
         }
     }
 
     /// Resynchronises after a gap in the events: sessions get their full state, and ingresses must
     /// reattach.
-    fn list_anew(&self) -> Watch {
+    fn resync_all(&self) -> Watch {
         let mut routes = self.routes();
         let routes = &mut *routes;
         tracing::info!(
@@ -217,22 +217,22 @@ impl Connected {
         }
         let ingresses: Vec<_> = routes.ingresses.keys().cloned().collect();
         for ingress in ingresses {
-            routes.stream_is_gone(&self.reports, &ingress);
+            routes.on_stream_closed(&self.reports, &ingress);
         }
         let mut agents: Vec<_> = routes.sessions.keys().chain(&routes.doubtful).cloned().collect();
         agents.sort();
         agents.dedup();
-        for agents in agents.chunks(LISTED_AT_ONCE) {
+        for agents in agents.chunks(RESYNC_BATCH) {
             let view = self.state.view();
             for agent in agents {
-                routes.open_anew(&view, agent);
-                routes.check_doubt(self, view.centre(), agent);
+                routes.resync_session(&view, agent);
+                routes.check_in_doubt_login(self, view.centre(), agent);
             }
         }
         for ingress in std::mem::take(&mut routes.doubtful_ingresses) {
             let is_attached = self.is_attached(self.state.view().centre(), &ingress);
             if is_attached && !routes.ingresses.contains_key(&ingress) {
-                self.reports.stream_lost(ingress.clone());
+                self.reports.on_stream_lost(ingress.clone());
             }
             routes.doubtful_ingresses.insert(ingress);
         }
@@ -298,7 +298,7 @@ fn agent_of<'a>(
 /// Returns the other agents whose desktops an event affects: for a consultation, the consulting
 /// agent; for a customer contact, the consulted agents, who may hear the customer and see the
 /// notes.
-fn colleagues_of<'a>(
+fn affected_agents<'a>(
     centre: &'a Centre,
     live: Option<&'a Contact>,
     what: &'a ContactEvent,
@@ -340,7 +340,7 @@ fn ingress_of<'a>(
 }
 
 impl Routes {
-    fn nobody_cares(&self) -> bool {
+    fn has_no_subscribers(&self) -> bool {
         self.sessions.is_empty()
             && self.ingresses.is_empty()
             && self.doubtful.is_empty()
@@ -363,11 +363,11 @@ impl Routes {
             Ok(found) => {
                 let outbox = &open.outbox;
                 let told =
-                    open.shown.tell_changes(centre, index, found, |message| outbox.tell(message));
+                    open.shown.send_changes(centre, index, found, |message| outbox.tell(message));
                 if let Err(TooMany) = told {
                     tracing::info!(%agent, "session cut off: the desktop does not read");
-                    outbox.fail(cut_off(DESKTOP_WAITING_MAX));
-                    connected.reports.session_lost(agent.clone(), open.epoch);
+                    outbox.fail(cut_off(DESKTOP_OUTBOX_MAX));
+                    connected.reports.on_session_lost(agent.clone(), open.epoch);
                     self.sessions.remove(agent);
                 }
             }
@@ -382,14 +382,14 @@ impl Routes {
     }
 
     /// Sends a session its full state, or ends it.
-    fn open_anew(&mut self, view: &View<'_>, agent: &AgentId) {
+    fn resync_session(&mut self, view: &View<'_>, agent: &AgentId) {
         let Some(open) = self.sessions.get_mut(agent) else { return };
         let (centre, index) = (view.centre(), index_of(view));
         match desktop_view::present(centre, agent, open.epoch) {
             Ok(found) => {
                 let (shown, opened) = DesktopView::open(centre, index, found, open.epoch);
                 open.shown = shown;
-                open.outbox.tell_anew(opened);
+                open.outbox.replace_queued(opened);
             }
             Err(why) => self.end_session(agent, index, why.unwrap_or(Why::Lost), None),
         }
@@ -404,7 +404,7 @@ impl Routes {
 
     /// Records an in-doubt login that may still commit without a stream. Only agents on the roster
     /// can log in.
-    fn doubt_agent(&mut self, centre: &Centre, agent: &AgentId) {
+    fn record_in_doubt_login(&mut self, centre: &Centre, agent: &AgentId) {
         if centre.agent(agent).is_some() {
             self.doubtful.insert(agent.clone());
         }
@@ -412,7 +412,7 @@ impl Routes {
 
     /// Checks whether an in-doubt login has opened a session. Such a session has no stream, so it
     /// is reported as lost.
-    fn check_doubt(&mut self, connected: &Connected, centre: &Centre, agent: &AgentId) {
+    fn check_in_doubt_login(&mut self, connected: &Connected, centre: &Centre, agent: &AgentId) {
         if !self.doubtful.contains(agent) || self.joining.contains_key(agent) {
             return;
         }
@@ -421,7 +421,7 @@ impl Routes {
             return;
         };
         if self.sessions.get(agent).is_none_or(|open| open.epoch != session.epoch) {
-            connected.reports.session_lost(agent.clone(), session.epoch);
+            connected.reports.on_session_lost(agent.clone(), session.epoch);
         }
     }
 
@@ -444,11 +444,11 @@ impl Routes {
                 for stream in over {
                     stream.compact(index);
                 }
-                self.stream_is_gone(&connected.reports, ingress);
+                self.on_stream_closed(&connected.reports, ingress);
             }
             Some(_) => {}
             None if is_attached && self.doubtful_ingresses.contains(ingress) => {
-                connected.reports.stream_lost(ingress.clone());
+                connected.reports.on_stream_lost(ingress.clone());
             }
             None => {}
         }
@@ -456,11 +456,11 @@ impl Routes {
 
     /// Handles the end of an ingress stream, and reports the loss to the cluster if it was the
     /// last.
-    fn stream_is_gone(&mut self, reports: &PendingReports, ingress: &PrincipalId) {
+    fn on_stream_closed(&mut self, reports: &PendingReports, ingress: &PrincipalId) {
         let front_end = self.ingresses.get(ingress);
         if front_end.is_some_and(|f| f.streams.is_empty() && f.attaching == 0) {
             self.ingresses.remove(ingress);
-            reports.stream_lost(ingress.clone());
+            reports.on_stream_lost(ingress.clone());
         }
     }
 }
@@ -496,7 +496,7 @@ impl FrontEnd {
             let told = stream.outbox.tell(IngressEvent { index, event: Some(happened.clone()) });
             if told == Err(TooMany) {
                 tracing::info!(%ingress, "stream cut off: the front end does not read");
-                stream.outbox.fail(cut_off(INGRESS_WAITING_MAX));
+                stream.outbox.fail(cut_off(INGRESS_OUTBOX_MAX));
             }
             told.is_ok()
         });

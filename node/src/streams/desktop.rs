@@ -16,16 +16,16 @@ use proto::stored::v1::agent_command as stored;
 use proto::stored::v1::{AgentCommand as StoredAgentCommand, submission::Command};
 use tonic::{Request, Response, Status, Streaming};
 
-use super::connected::{DESKTOP_WAITING_MAX, SessionGuard};
+use super::connected::{DESKTOP_OUTBOX_MAX, SessionGuard};
 use super::desktop_view;
-use super::exchange::{Exchange, Happened, index_of, submission};
+use super::exchange::{Happened, StreamLoop, index_of, submission};
 use super::outbox::Outbox;
 use super::{Shared, caller, first_message, not_opened};
 use crate::submit::{Answer, told};
 
 /// Maximum in-flight requests per session. Further requests are not read, which applies
 /// backpressure.
-const UNDER_WAY_MAX: usize = 64;
+const IN_FLIGHT_MAX: usize = 64;
 
 pub struct DesktopService<RT: AsyncRuntime> {
     pub(super) shared: Arc<Shared<RT>>,
@@ -60,8 +60,8 @@ impl<RT: AsyncRuntime> Phase<RT> {
             // open, but few are opening.
             Self::Opening(opening) => match Box::pin(opening.open()).await {
                 Ok(session) => Box::new(session),
-                Err(NotOpened::Refused(status)) => return Some((Err(status), Self::Over)),
-                Err(NotOpened::Ended(last)) => return Some((Ok(last), Self::Over)),
+                Err(SessionOpenError::Refused(status)) => return Some((Err(status), Self::Over)),
+                Err(SessionOpenError::Ended(last)) => return Some((Ok(last), Self::Over)),
             },
             Self::Open(session) => session,
             Self::Over => return None,
@@ -71,13 +71,13 @@ impl<RT: AsyncRuntime> Phase<RT> {
     }
 }
 
-enum NotOpened {
+enum SessionOpenError {
     Refused(Status),
     /// The session ended immediately after opening.
     Ended(DesktopEvent),
 }
 
-impl From<Status> for NotOpened {
+impl From<Status> for SessionOpenError {
     fn from(status: Status) -> Self {
         Self::Refused(status)
     }
@@ -90,7 +90,7 @@ struct Opening<RT: AsyncRuntime> {
 }
 
 impl<RT: AsyncRuntime> Opening<RT> {
-    async fn open(mut self: Box<Self>) -> Result<Session<RT>, NotOpened> {
+    async fn open(mut self: Box<Self>) -> Result<Session<RT>, SessionOpenError> {
         let first = first_message::<RT, _>(&mut self.requests).await?;
         let Some(Asked::Open(Open { agent })) = first.request else {
             return Err(Status::invalid_argument("the first message is `open`").into());
@@ -103,27 +103,31 @@ impl<RT: AsyncRuntime> Opening<RT> {
         let log_in = AgentCommand::LogIn { agent: agent.clone(), node: self.shared.node };
         let log_in = Submission::new(self.caller.clone(), log_in.into());
         joining.sent();
-        let answer = self.shared.insist(&log_in, |answer| {
+        let answer = self.shared.submit_with_retry(&log_in, |answer| {
             if let Answer::Unknown { .. } = answer {
                 joining.doubt();
             }
         });
         let answer = answer.await;
         let Answer::Committed { index, reply: Reply::LoggedIn { epoch, .. } } = answer else {
-            joining.came_to_nothing();
+            joining.on_login_failed();
             return Err(not_opened(answer).into());
         };
         joining.opened(epoch);
         drop(admitted);
         self.shared.applied(index).await?;
-        let outbox = Arc::new(Outbox::new(DESKTOP_WAITING_MAX));
+        let outbox = Arc::new(Outbox::new(DESKTOP_OUTBOX_MAX));
         let place = joining.take_place(outbox.clone()).map_err(|why| {
-            NotOpened::Ended(desktop_view::ended(self.shared.state.last_applied(), why, None))
+            SessionOpenError::Ended(desktop_view::ended(
+                self.shared.state.last_applied(),
+                why,
+                None,
+            ))
         })?;
         tracing::debug!(%agent, epoch = epoch.0, caller = %self.caller, "session open");
         let (submit, arrivals) = (self.shared.submit.clone(), self.shared.arrivals.clone());
         Ok(Session {
-            exchange: Exchange::new(self.requests, outbox, submit, arrivals, UNDER_WAY_MAX),
+            exchange: StreamLoop::new(self.requests, outbox, submit, arrivals, IN_FLIGHT_MAX),
             caller: self.caller,
             agent,
             place,
@@ -135,7 +139,7 @@ impl<RT: AsyncRuntime> Opening<RT> {
 }
 
 struct Session<RT: AsyncRuntime> {
-    exchange: Exchange<RT, DesktopRequest, DesktopEvent>,
+    exchange: StreamLoop<RT, DesktopRequest, DesktopEvent>,
     caller: PrincipalId,
     agent: AgentId,
     place: SessionGuard,
@@ -156,7 +160,7 @@ impl<RT: AsyncRuntime> Session<RT> {
                 return Some(Ok(last));
             }
             match self.exchange.next().await {
-                Happened::Asked(request) => match self.take_in(request) {
+                Happened::Asked(request) => match self.submit_request(request) {
                     Ok(None) => {}
                     Ok(Some(refused)) => return Some(Ok(refused)),
                     Err(status) => return self.fail(status),
@@ -165,11 +169,11 @@ impl<RT: AsyncRuntime> Session<RT> {
                     if self.leaving == Some(number) {
                         self.leaving = None;
                         if let Answer::Committed { index, .. } = answer {
-                            self.place.logged_out();
+                            self.place.mark_logged_out();
                             self.last = Some(desktop_view::ended(index, Why::LoggedOut, None));
                         }
                     }
-                    return Some(Ok(answered(tag, answer, over)));
+                    return Some(Ok(response_event(tag, answer, over)));
                 }
                 Happened::Told(message) => return Some(Ok(message)),
                 // During a logout, its response determines the reason for the end.
@@ -186,7 +190,7 @@ impl<RT: AsyncRuntime> Session<RT> {
     }
 
     /// Submits a desktop's request. Returns the response if it is rejected immediately.
-    fn take_in(&mut self, request: DesktopRequest) -> Result<Option<DesktopEvent>, Status> {
+    fn submit_request(&mut self, request: DesktopRequest) -> Result<Option<DesktopEvent>, Status> {
         let DesktopRequest { tag, request } = request;
         let (agent, epoch) = (self.agent.as_str().to_owned(), self.place.epoch().0);
         let presence = |command| Command::Agent(StoredAgentCommand { command: Some(command) });
@@ -222,20 +226,20 @@ impl<RT: AsyncRuntime> Session<RT> {
             None => {
                 let what = "the request is missing or unknown to this version".to_owned();
                 let refused = Answer::refused(0, &Rejection::Malformed { what });
-                return Ok(Some(answered(tag, refused, false)));
+                return Ok(Some(response_event(tag, refused, false)));
             }
         };
         let submission = submission(self.caller.as_str(), session, command);
         match self.exchange.submit(tag, &submission) {
             Ok(number) if leaves => self.leaving = Some(number),
             Ok(_) => {}
-            Err(refused) => return Ok(Some(answered(tag, refused, false))),
+            Err(refused) => return Ok(Some(response_event(tag, refused, false))),
         }
         Ok(None)
     }
 }
 
-fn answered(tag: u64, answer: Answer, over: bool) -> DesktopEvent {
+fn response_event(tag: u64, answer: Answer, over: bool) -> DesktopEvent {
     let index = index_of(&answer);
     desktop_view::message(
         index,

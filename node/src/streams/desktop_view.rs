@@ -127,12 +127,12 @@ impl DesktopView {
             pending_set_by: asked_by.filter(|_| agent.pending.is_some()),
         };
         let items = centre.tables().work_of(agent).filter_map(|contact| Item::of(centre, contact));
-        let items = items.chain(agent.passed_on.iter().map(Item::of_passed_on)).collect();
+        let items = items.chain(agent.passed_on.iter().map(Item::for_transferred)).collect();
         Self { standing, items }
     }
 
     /// Sends the changes since the last message.
-    pub(super) fn tell_changes<E>(
+    pub(super) fn send_changes<E>(
         &mut self,
         centre: &Centre,
         index: u64,
@@ -161,7 +161,7 @@ impl DesktopView {
             }
         }
         for passed_on in &agent.passed_on {
-            if !self.items.contains(&Item::of_passed_on(passed_on)) {
+            if !self.items.contains(&Item::for_transferred(passed_on)) {
                 tell(message(index, Event::Changed(wrap_up_to_wire(centre, passed_on))))?;
             }
         }
@@ -224,7 +224,7 @@ impl Item {
 
     /// Returns the item for a transferred contact, which stays on the desktop until its wrap-up
     /// ends.
-    fn of_passed_on(passed_on: &PassedOn) -> Self {
+    fn for_transferred(passed_on: &PassedOn) -> Self {
         Self {
             contact: passed_on.contact.clone(),
             token: passed_on.token,

@@ -18,7 +18,7 @@ use tonic::{Status, Streaming};
 
 use super::Submit;
 use super::outbox::{Next, Outbox};
-use crate::submit::{Answer, Arrivals, PutAgain, ReplyTo, Submitted, Unanswered};
+use crate::submit::{Answer, Arrivals, Reenqueues, ReplyTo, Submitted, Unanswered};
 
 /// The next event on a stream.
 pub(super) enum Happened<Q, M> {
@@ -41,18 +41,18 @@ pub(super) enum Happened<Q, M> {
 }
 
 /// An open stream.
-pub(super) struct Exchange<RT: AsyncRuntime, Q, M> {
+pub(super) struct StreamLoop<RT: AsyncRuntime, Q, M> {
     requests: Streaming<Q>,
     outbox: Arc<Outbox<M>>,
     submit: Submit,
     arrivals: Arrivals,
-    put_again: PutAgain,
+    put_again: Reenqueues,
     under_way: Unanswered<RT>,
     under_way_max: usize,
     is_silent: bool,
 }
 
-impl<RT: AsyncRuntime, Q, M: Send + 'static> Exchange<RT, Q, M> {
+impl<RT: AsyncRuntime, Q, M: Send + 'static> StreamLoop<RT, Q, M> {
     /// Creates an exchange that stops reading at `under_way_max` in-flight requests.
     pub(super) fn new(
         requests: Streaming<Q>,
@@ -66,7 +66,7 @@ impl<RT: AsyncRuntime, Q, M: Send + 'static> Exchange<RT, Q, M> {
             outbox,
             submit,
             arrivals,
-            put_again: PutAgain::default(),
+            put_again: Reenqueues::default(),
             under_way: Unanswered::default(),
             under_way_max,
             is_silent: false,
@@ -99,7 +99,7 @@ impl<RT: AsyncRuntime, Q, M: Send + 'static> Exchange<RT, Q, M> {
         }
         let number = self.under_way.add(tag, RT::Instant::now());
         self.put_again.note(number, self.arrivals.ended(&principal, &command));
-        let reply_to = ReplyTo::taken_by(self.outbox.clone(), number);
+        let reply_to = ReplyTo::with_sink(self.outbox.clone(), number);
         (self.submit)(Submitted::new(bytes, &command, reply_to));
         Ok(number)
     }

@@ -23,8 +23,8 @@ use proto::stored::v1 as stored;
 use proto::stored::v1::contact_command::Command as StoredCommand;
 use tonic::{Request, Response, Status, Streaming};
 
-use super::connected::{INGRESS_WAITING_MAX, NoPlace, STREAMS_PER_INGRESS_MAX, StreamGuard};
-use super::exchange::{Exchange, Happened, index_of, submission};
+use super::connected::{INGRESS_OUTBOX_MAX, STREAMS_PER_INGRESS_MAX, StreamGuard, StreamRejection};
+use super::exchange::{Happened, StreamLoop, index_of, submission};
 use super::outbox::Outbox;
 use super::{Shared, caller, first_message, not_opened};
 use crate::replica::State;
@@ -32,7 +32,7 @@ use crate::submit::{Answer, answer_to_wire, ask, loggable_age, told};
 
 /// Maximum in-flight commands per stream. Further commands are not read, which applies
 /// backpressure.
-const UNDER_WAY_MAX: usize = 4_096;
+const IN_FLIGHT_MAX: usize = 4_096;
 
 pub struct IngressService<RT: AsyncRuntime> {
     pub(super) shared: Arc<Shared<RT>>,
@@ -56,7 +56,7 @@ impl<RT: AsyncRuntime> Ingress for IngressService<RT> {
 
 enum Phase<RT: AsyncRuntime> {
     Opening(Box<Opening<RT>>),
-    Open(Box<FrontEnd<RT>>),
+    Open(Box<IngressStream<RT>>),
     Over,
 }
 
@@ -84,7 +84,7 @@ struct Opening<RT: AsyncRuntime> {
 }
 
 impl<RT: AsyncRuntime> Opening<RT> {
-    async fn open(mut self: Box<Self>) -> Result<(IngressEvent, FrontEnd<RT>), Status> {
+    async fn open(mut self: Box<Self>) -> Result<(IngressEvent, IngressStream<RT>), Status> {
         let first = first_message::<RT, _>(&mut self.requests).await?;
         let Some(Asked::Attach(Attach { ingress, held })) = first.request else {
             return Err(Status::invalid_argument("the first message is `attach`"));
@@ -95,17 +95,17 @@ impl<RT: AsyncRuntime> Opening<RT> {
         let admitted = self.shared.attachments.enter().await?;
         let attaching = self.shared.connected.attaching(ingress.clone());
         let mut attaching = attaching.map_err(|why| match why {
-            NoPlace::TooMany => Status::resource_exhausted(format!(
+            StreamRejection::TooMany => Status::resource_exhausted(format!(
                 "{ingress} has {STREAMS_PER_INGRESS_MAX} streams to this node; close one"
             )),
-            NoPlace::Closed => Status::unavailable("this node is ending; try another"),
+            StreamRejection::Closed => Status::unavailable("this node is ending; try another"),
         })?;
         // The state machine checks that the caller is the ingress or a gateway.
         let attach = ContactCommand::Attach { ingress: ingress.clone(), node: self.shared.node };
         let attach = Submission::new(self.caller.clone(), attach.into());
         attaching.sent();
         let mut in_doubt = false;
-        let answer = self.shared.insist(&attach, |answer| {
+        let answer = self.shared.submit_with_retry(&attach, |answer| {
             in_doubt |= matches!(answer, Answer::Unknown { .. });
         });
         let answer = answer.await;
@@ -117,7 +117,7 @@ impl<RT: AsyncRuntime> Opening<RT> {
         };
         drop(admitted);
         self.shared.applied(index).await?;
-        let outbox = Arc::new(Outbox::new(INGRESS_WAITING_MAX));
+        let outbox = Arc::new(Outbox::new(INGRESS_OUTBOX_MAX));
         let place = attaching.take_place(outbox.clone()).ok_or_else(|| {
             Status::unavailable("the cluster took this node for lost; attach to another")
         })?;
@@ -135,8 +135,8 @@ impl<RT: AsyncRuntime> Opening<RT> {
         let epoch = self.shared.state.view().centre().epoch();
         let attached = Attached { verdicts: Some(answer_to_wire(verdicts)), epoch };
         let (submit, arrivals) = (self.shared.submit.clone(), self.shared.arrivals.clone());
-        let front_end = FrontEnd {
-            exchange: Exchange::new(self.requests, outbox, submit, arrivals, UNDER_WAY_MAX),
+        let front_end = IngressStream {
+            exchange: StreamLoop::new(self.requests, outbox, submit, arrivals, IN_FLIGHT_MAX),
             state: self.shared.state.clone(),
             caller: self.caller,
             ingress,
@@ -159,8 +159,8 @@ fn held_contacts(held: Vec<stored::HeldContact>) -> Result<Vec<HeldContact>, Rej
     held.into_iter().map(each).collect()
 }
 
-struct FrontEnd<RT: AsyncRuntime> {
-    exchange: Exchange<RT, IngressRequest, IngressEvent>,
+struct IngressStream<RT: AsyncRuntime> {
+    exchange: StreamLoop<RT, IngressRequest, IngressEvent>,
     state: State,
     caller: PrincipalId,
     ingress: PrincipalId,
@@ -168,11 +168,11 @@ struct FrontEnd<RT: AsyncRuntime> {
     is_over: bool,
 }
 
-impl<RT: AsyncRuntime> FrontEnd<RT> {
+impl<RT: AsyncRuntime> IngressStream<RT> {
     async fn next(&mut self) -> Option<Result<IngressEvent, Status>> {
         loop {
             match self.exchange.next().await {
-                Happened::Asked(request) => match self.take_in(request) {
+                Happened::Asked(request) => match self.submit_request(request) {
                     Ok(None) => {}
                     Ok(Some(refused)) => return Some(Ok(refused)),
                     Err(status) => return self.fail(status),
@@ -197,7 +197,7 @@ impl<RT: AsyncRuntime> FrontEnd<RT> {
     }
 
     /// Submits an ingress's request. Returns the response if it is rejected immediately.
-    fn take_in(&mut self, request: IngressRequest) -> Result<Option<IngressEvent>, Status> {
+    fn submit_request(&mut self, request: IngressRequest) -> Result<Option<IngressEvent>, Status> {
         let IngressRequest { tag, request, age_ms } = request;
         let command = match request {
             Some(Asked::Command(command)) => command,
@@ -210,7 +210,7 @@ impl<RT: AsyncRuntime> FrontEnd<RT> {
                 return Ok(Some(answered(tag, refused, false)));
             }
         };
-        let submitted = self.check(&command).and_then(|()| {
+        let submitted = self.check_allowed(&command).and_then(|()| {
             let command = stored::submission::Command::Contact(command);
             let submission = stored::Submission {
                 age_ms: loggable_age(&self.state, age_ms),
@@ -222,8 +222,8 @@ impl<RT: AsyncRuntime> FrontEnd<RT> {
     }
 
     /// Rejects commands that are not allowed on an ingress stream.
-    fn check(&self, command: &stored::ContactCommand) -> Result<(), Answer> {
-        let refused = |code: &str, message: String| Err(Answer::refused_here(code, message));
+    fn check_allowed(&self, command: &stored::ContactCommand) -> Result<(), Answer> {
+        let refused = |code: &str, message: String| Err(Answer::rejected_locally(code, message));
         match &command.command {
             Some(StoredCommand::Enqueue(_)) if self.caller != self.ingress => {
                 let (caller, ingress) = (&self.caller, &self.ingress);

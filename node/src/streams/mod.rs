@@ -43,7 +43,7 @@ use proto::api::v1::ingress_server::IngressServer;
 use tokio::sync::watch;
 use tonic::{Code, Request, Status};
 
-use self::admission::{ATTACHMENTS, Admission, LOG_INS};
+use self::admission::{ATTACH_RATE, Admission, LOGIN_RATE};
 use self::connected::Connected;
 use self::desktop::DesktopService;
 use self::ingress::IngressService;
@@ -63,13 +63,13 @@ const DESKTOP_MESSAGE_BYTES_MAX: usize = 16 << 10;
 /// bytes each.
 const INGRESS_MESSAGE_BYTES_MAX: usize = 512 << 10;
 /// Timeout for a client's first message.
-const FIRST_MESSAGE_WITHIN: Duration = Duration::from_secs(10);
+const FIRST_MESSAGE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Retry delay for a command that opens a stream while there is no leader.
 const AGAIN_AFTER: Duration = Duration::from_millis(100);
 /// Retry delay for ending the node's old sessions at startup.
-const CLEAN_UP_AGAIN_AFTER: Duration = Duration::from_millis(200);
+const CLEANUP_RETRY_DELAY: Duration = Duration::from_millis(200);
 /// Grace period at shutdown for clients to read their final messages.
-const FAREWELL: Duration = Duration::from_secs(1);
+const SHUTDOWN_GRACE: Duration = Duration::from_secs(1);
 const LOOK_EVERY: Duration = Duration::from_millis(10);
 
 /// A node's streams. Clones share state.
@@ -131,8 +131,8 @@ impl<RT: AsyncRuntime> Streams<RT> {
             state,
             submit,
             connected,
-            log_ins: Admission::new(LOG_INS),
-            attachments: Admission::new(ATTACHMENTS),
+            log_ins: Admission::new(LOGIN_RATE),
+            attachments: Admission::new(ATTACH_RATE),
             begun: watch::Sender::new(false),
         };
         (Self { shared: Arc::new(shared) }, tasks)
@@ -154,7 +154,7 @@ impl<RT: AsyncRuntime> Streams<RT> {
     /// This takes a single command, with which the node reports itself as lost.
     pub async fn begin(&self, reads: &ReadIndex<RT>) {
         while !self.clean_up(reads).await {
-            RT::sleep(CLEAN_UP_AGAIN_AFTER).await;
+            RT::sleep(CLEANUP_RETRY_DELAY).await;
         }
         self.shared.log_ins.open();
         self.shared.attachments.open();
@@ -203,7 +203,7 @@ impl<RT: AsyncRuntime> Streams<RT> {
         self.shared.connected.close();
         if is_used {
             // If this times out, the leader detects the loss on its own.
-            let _ = RT::timeout(FAREWELL, self.shared.report_as_lost()).await;
+            let _ = RT::timeout(SHUTDOWN_GRACE, self.shared.report_as_lost()).await;
         }
         let told = async {
             while self.shared.connected.taken() > 0 {
@@ -211,7 +211,7 @@ impl<RT: AsyncRuntime> Streams<RT> {
             }
         };
         // A client that does not read in time just sees the connection close.
-        let _ = RT::timeout(FAREWELL, told).await;
+        let _ = RT::timeout(SHUTDOWN_GRACE, told).await;
     }
 }
 
@@ -240,7 +240,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
 
     /// Retries a stream-opening command until it is committed or rejected, for at most
     /// [`COMMAND_DEADLINE`] plus one attempt. `told` is called with every response.
-    async fn insist(
+    async fn submit_with_retry(
         &self,
         submission: &Submission,
         mut told: impl FnMut(&Answer) + Send,
@@ -271,7 +271,7 @@ where
     Q: Send + 'static,
 {
     let first = pin!(requests.message());
-    match RT::timeout(FIRST_MESSAGE_WITHIN, first).await {
+    match RT::timeout(FIRST_MESSAGE_TIMEOUT, first).await {
         Ok(Ok(Some(first))) => Ok(first),
         Ok(Ok(None)) => Err(Status::invalid_argument("the stream ended before its first message")),
         Ok(Err(status)) => Err(status),

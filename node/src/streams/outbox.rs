@@ -11,7 +11,7 @@ use std::task::{Poll, Waker};
 
 use tonic::Status;
 
-use crate::submit::{Answer, TakeAnswers};
+use crate::submit::{Answer, AnswerSink};
 
 #[derive(Debug)]
 pub(super) enum Next<M> {
@@ -98,7 +98,7 @@ impl<M> Outbox<M> {
     }
 
     /// Replaces all queued messages with one that supersedes them. Responses are kept.
-    pub(super) fn tell_anew(&self, message: M) {
+    pub(super) fn replace_queued(&self, message: M) {
         self.change(|inner| {
             if let End::NotYet = inner.end {
                 inner.told.clear();
@@ -157,7 +157,7 @@ impl<M> Outbox<M> {
     }
 }
 
-impl<M: Send> TakeAnswers for Outbox<M> {
+impl<M: Send> AnswerSink for Outbox<M> {
     /// Accepts responses even after the final message, because a logout completes after its session
     /// has ended.
     fn take(&self, number: u64, answer: Answer) {
@@ -219,7 +219,7 @@ mod tests {
         let outbox = Outbox::new(2);
         outbox.tell(1).unwrap();
         outbox.tell(2).unwrap();
-        outbox.tell_anew(3);
+        outbox.replace_queued(3);
         assert_eq!(next(&outbox).as_deref(), Some("told 3"));
         assert_eq!(next(&outbox), None);
     }

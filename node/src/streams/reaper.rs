@@ -29,10 +29,10 @@ use crate::submit::{Answer, COMMAND_DEADLINE, ReplyTo, Submitted};
 
 /// Maximum number of concurrent reports. 10,000 simultaneous disconnects take 40 rounds of one
 /// commit each, and leave the inbox (32,768) free for other commands.
-const REPORTED_AT_ONCE: usize = 256;
+const CONCURRENT_REPORTS_MAX: usize = 256;
 /// Initial retry delay after a failed round. It doubles on each failure.
-const AGAIN_AFTER: Duration = Duration::from_millis(50);
-const AGAIN_AFTER_MAX: Duration = Duration::from_secs(1);
+const RETRY_DELAY: Duration = Duration::from_millis(50);
+const RETRY_DELAY_MAX: Duration = Duration::from_secs(1);
 
 /// Lost sessions and streams that have not been reported to the cluster yet.
 #[derive(Default)]
@@ -60,16 +60,16 @@ impl PendingReports {
         self.pending.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(super) fn session_lost(&self, agent: AgentId, epoch: SessionEpoch) {
+    pub(super) fn on_session_lost(&self, agent: AgentId, epoch: SessionEpoch) {
         self.add(PendingReport::Session(agent, epoch));
     }
 
-    pub(super) fn stream_lost(&self, ingress: PrincipalId) {
+    pub(super) fn on_stream_lost(&self, ingress: PrincipalId) {
         self.add(PendingReport::Stream(ingress));
     }
 
     /// Cancels the report for an ingress that is about to reattach.
-    pub(super) fn stream_is_back(&self, ingress: &PrincipalId) {
+    pub(super) fn cancel_stream_report(&self, ingress: &PrincipalId) {
         self.pending().streams.remove(ingress);
     }
 
@@ -123,16 +123,16 @@ impl Reaper {
     }
 
     async fn work<RT: AsyncRuntime>(&self) {
-        let mut pause = AGAIN_AFTER;
+        let mut pause = RETRY_DELAY;
         loop {
-            let reports = self.reports.take(REPORTED_AT_ONCE);
+            let reports = self.reports.take(CONCURRENT_REPORTS_MAX);
             if reports.is_empty() {
                 self.reports.due.notified().await;
                 continue;
             }
             let unanswered = self.send_all::<RT>(reports).await;
             if unanswered.is_empty() {
-                pause = AGAIN_AFTER;
+                pause = RETRY_DELAY;
                 continue;
             }
             tracing::debug!(
@@ -143,7 +143,7 @@ impl Reaper {
                 self.reports.add(report);
             }
             RT::sleep(pause).await;
-            pause = AGAIN_AFTER_MAX.min(2 * pause);
+            pause = RETRY_DELAY_MAX.min(2 * pause);
         }
     }
 
@@ -159,7 +159,7 @@ impl Reaper {
                     true
                 }
                 // The lock ensures that a concurrently opened stream is reported after this detach.
-                PendingReport::Stream(ingress) => self.connected.if_without_streams(ingress, send),
+                PendingReport::Stream(ingress) => self.connected.run_if_no_streams(ingress, send),
             };
             if is_sent {
                 open.insert(tag, report);

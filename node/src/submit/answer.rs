@@ -9,7 +9,7 @@ use acd::rejection::Rejection;
 use acd::reply::Reply;
 use tokio::sync::mpsc::UnboundedSender;
 
-use super::tally::{Origin, SubmitTally};
+use super::tally::{Origin, SubmitStats};
 use crate::raft::NodeId;
 
 /// Time after which a command's outcome is reported as unknown. Longer than the failover time of
@@ -55,7 +55,7 @@ impl Answer {
     }
 
     /// Builds a rejection made locally, before the command reached the log.
-    pub fn refused_here(code: &str, message: impl Into<String>) -> Self {
+    pub fn rejected_locally(code: &str, message: impl Into<String>) -> Self {
         let (code, message) = (code.to_owned(), message.into());
         Self::Refused { index: 0, code, message, values: BTreeMap::new() }
     }
@@ -69,14 +69,14 @@ impl Answer {
     }
 }
 
-pub trait TakeAnswers: Send + Sync {
+pub trait AnswerSink: Send + Sync {
     /// Receives the response to the command with this tag. Must not block.
     fn take(&self, tag: u64, answer: Answer);
 }
 
 enum To {
     Channel(UnboundedSender<(u64, Answer)>),
-    Taker(Arc<dyn TakeAnswers>),
+    Taker(Arc<dyn AnswerSink>),
 }
 
 /// The return path for a command's response. Every command gets a response: dropping this reports
@@ -85,7 +85,7 @@ pub struct ReplyTo {
     tag: u64,
     to: Option<To>,
     /// The metrics to update, with the command's origin and arrival time.
-    counted: Option<(Arc<SubmitTally>, Origin, Duration)>,
+    counted: Option<(Arc<SubmitStats>, Origin, Duration)>,
 }
 
 impl fmt::Debug for ReplyTo {
@@ -103,13 +103,13 @@ impl ReplyTo {
 
     /// Creates a return path that passes the response to `taker`, which must limit its in-flight
     /// commands.
-    pub fn taken_by(taker: Arc<dyn TakeAnswers>, tag: u64) -> Self {
+    pub fn with_sink(taker: Arc<dyn AnswerSink>, tag: u64) -> Self {
         Self { tag, to: Some(To::Taker(taker)), counted: None }
     }
 
     /// Counts the response under `origin`. `came` is the command's arrival time on the clock of
     /// `tally`.
-    pub(super) fn count(&mut self, tally: &Arc<SubmitTally>, origin: Origin, came: Duration) {
+    pub(super) fn count(&mut self, tally: &Arc<SubmitStats>, origin: Origin, came: Duration) {
         self.counted = Some((tally.clone(), origin, came));
     }
 

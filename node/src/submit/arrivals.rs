@@ -28,7 +28,7 @@ use super::service::answer_to_wire;
 use crate::replica::State;
 
 /// Maximum number of clients remembered as already warned about.
-const NAMED_MAX: usize = 256;
+const WARNED_CLIENTS_MAX: usize = 256;
 
 /// Inspects the contacts that clients enqueue. Clones share state.
 #[derive(Clone)]
@@ -55,7 +55,7 @@ impl Arrivals {
     pub fn ended(&self, principal: &PrincipalId, command: &Command) -> Option<Seq> {
         let contact = match command {
             Command::Contact(ContactCommand::Enqueue(new)) => {
-                if self.is_first_without_country(principal, &new.attributes) {
+                if self.should_warn_no_country(principal, &new.attributes) {
                     tracing::warn!(
                         %principal,
                         "puts in customers by numbers without a country code: each is another customer than the same number \
@@ -73,7 +73,7 @@ impl Arrivals {
 
     /// Returns whether this is the first number without a country code from `principal` since
     /// startup.
-    fn is_first_without_country(&self, principal: &PrincipalId, attributes: &Attributes) -> bool {
+    fn should_warn_no_country(&self, principal: &PrincipalId, attributes: &Attributes) -> bool {
         let mut numbers = attributes.items(|name| name == "from");
         let Some((_, number)) = numbers.next().filter(|(_, number)| lacks_country(number)) else {
             return false;
@@ -90,7 +90,7 @@ impl Arrivals {
             return false;
         }
         let mut named = self.named.lock().unwrap_or_else(PoisonError::into_inner);
-        named.len() < NAMED_MAX && named.insert(principal.clone())
+        named.len() < WARNED_CLIENTS_MAX && named.insert(principal.clone())
     }
 }
 
@@ -110,9 +110,9 @@ pub fn told(answer: Answer, over: bool) -> api::Answer {
 
 /// A stream's commands that re-enqueue closed contacts, keyed by command number.
 #[derive(Default)]
-pub struct PutAgain(BTreeMap<u64, Seq>);
+pub struct Reenqueues(BTreeMap<u64, Seq>);
 
-impl PutAgain {
+impl Reenqueues {
     pub fn note(&mut self, number: u64, ended: Option<Seq>) {
         self.0.extend(ended.map(|ended| (number, ended)));
     }
@@ -139,12 +139,12 @@ mod tests {
         let [crm, desk] = ["crm", "desk"].map(|who| PrincipalId::new(who).unwrap());
         let is_named = |who: &PrincipalId, number: &str| {
             let from = Attributes::default().before("from", number).unwrap();
-            arrivals.is_first_without_country(who, &from)
+            arrivals.should_warn_no_country(who, &from)
         };
         assert!(!is_named(&crm, "+380441234567"));
         assert!(is_named(&crm, "0441234567") && !is_named(&crm, "0441234568"));
         assert!(is_named(&desk, "380441234567"));
-        assert!(!arrivals.is_first_without_country(&crm, &Attributes::default()));
+        assert!(!arrivals.should_warn_no_country(&crm, &Attributes::default()));
 
         // No warning is needed if the centre completes numbers.
         let (now, admin) = (LogTime(1_795_420_800_000), PrincipalId::new("olena").unwrap());

@@ -16,7 +16,7 @@ use tokio::sync::{Notify, OwnedSemaphorePermit, Semaphore};
 
 use super::answer::{Answer, ReplyTo};
 use super::inbox::{Inbox, Submitted};
-use super::tally::SubmitTally;
+use super::tally::SubmitStats;
 use crate::log_time::LogClock;
 use crate::raft::{EntryBytes, LeaderId, NodeId, Types};
 use crate::replica::Raft;
@@ -26,7 +26,7 @@ use crate::shutdown::Shutdown;
 ///
 /// Such an entry applies in under a millisecond, while later entries are being written and clients
 /// already have the first responses. A single large entry would leave the CPUs idle in turn.
-const COMMANDS_ENOUGH: usize = 256;
+const BATCH_TARGET: usize = 256;
 
 #[derive(Clone, Copy, Debug)]
 pub struct BatchLimits {
@@ -47,7 +47,7 @@ pub struct Batcher<RT: AsyncRuntime, T: BeginTerm> {
     pub places: Arc<Semaphore>,
     /// Notified when this node may have become leader.
     pub leadership: Arc<Notify>,
-    pub tally: Arc<SubmitTally>,
+    pub tally: Arc<SubmitStats>,
     pub shutdown: Shutdown,
 }
 
@@ -68,7 +68,7 @@ pub enum Term {
     /// The term has already started, so commands may be written.
     Begun,
     /// The term starts once these commands are written.
-    Begins {
+    Starting {
         /// The timestamp of the term's first entry, to be used for these commands too. With a later
         /// one, deadlines would expire before they are applied.
         stamp: LogTime,
@@ -109,13 +109,13 @@ impl<RT: AsyncRuntime, T: BeginTerm> Batcher<RT, T> {
                 Ok(leader) => leader.to_committed_leader_id(),
                 Err(elsewhere) => {
                     self.terms.leads_no_longer();
-                    turn_away(self.inbox.drain(), elsewhere.leader_id);
+                    reject_not_leader(self.inbox.drain(), elsewhere.leader_id);
                     continue;
                 }
             };
             match self.terms.begin(leader).await {
                 Term::Begun => {}
-                Term::Begins { stamp, first } => {
+                Term::Starting { stamp, first } => {
                     if !first.is_empty() {
                         let Some(place) = self.place().await else { break };
                         if !self.propose(leader, stamp, first, Vec::new(), place, &sent).await {
@@ -135,7 +135,7 @@ impl<RT: AsyncRuntime, T: BeginTerm> Batcher<RT, T> {
             let Some(place) = self.place().await else { break };
             let (waiting, _) = self.inbox.load();
             let places = self.places.available_permits() + 1;
-            let commands_max = share(waiting, places, self.limits.commands_max);
+            let commands_max = batch_limit(waiting, places, self.limits.commands_max);
             let batch = self.inbox.take(commands_max, self.limits.bytes_max);
             if batch.is_empty() {
                 continue;
@@ -147,7 +147,7 @@ impl<RT: AsyncRuntime, T: BeginTerm> Batcher<RT, T> {
             }
         }
         self.inbox.close();
-        turn_away(self.inbox.drain(), None);
+        reject_not_leader(self.inbox.drain(), None);
         // Wait for shutdown, so that Raft's own error is reported as the cause.
         self.shutdown.wait().await;
     }
@@ -185,11 +185,11 @@ impl<RT: AsyncRuntime, T: BeginTerm> Batcher<RT, T> {
 }
 
 /// Returns the command limit for the next entry, given `places` free in-flight slots.
-fn share(waiting: usize, places: usize, most: usize) -> usize {
-    waiting.div_ceil(places).max(COMMANDS_ENOUGH).min(most)
+fn batch_limit(waiting: usize, places: usize, most: usize) -> usize {
+    waiting.div_ceil(places).max(BATCH_TARGET).min(most)
 }
 
-fn turn_away(waiting: Vec<Submitted>, leader: Option<NodeId>) {
+fn reject_not_leader(waiting: Vec<Submitted>, leader: Option<NodeId>) {
     for submitted in waiting {
         submitted.reply_to.answer(Answer::unavailable("this node does not lead", leader));
     }
@@ -198,7 +198,7 @@ fn turn_away(waiting: Vec<Submitted>, leader: Option<NodeId>) {
 /// Sends responses in log order.
 async fn complete<RT: AsyncRuntime>(
     mut in_flight: UnboundedReceiver<InFlight<RT>>,
-    tally: Arc<SubmitTally>,
+    tally: Arc<SubmitStats>,
 ) {
     while let Some(InFlight { outcome, replies, _place }) = in_flight.recv().await {
         match outcome.await {
@@ -240,9 +240,9 @@ mod tests {
 
     #[test]
     fn entries_grow_only_when_backlog_exceeds_pipeline() {
-        assert_eq!(share(1_024, 32, 1_024), COMMANDS_ENOUGH);
-        assert_eq!(share(16_384, 32, 1_024), 512);
-        assert_eq!(share(16_384, 1, 1_024), 1_024);
-        assert_eq!(share(1_024, 32, 100), 100, "as the operator wants");
+        assert_eq!(batch_limit(1_024, 32, 1_024), BATCH_TARGET);
+        assert_eq!(batch_limit(16_384, 32, 1_024), 512);
+        assert_eq!(batch_limit(16_384, 1, 1_024), 1_024);
+        assert_eq!(batch_limit(1_024, 32, 100), 100, "as the operator wants");
     }
 }

@@ -37,7 +37,7 @@ impl Forwarder {
         shutdown: Shutdown,
     ) -> Self {
         let (queue, commands) = mpsc::channel(QUEUE_MAX);
-        drop(RT::spawn(pass_on(commands, peers, directory, shutdown)));
+        drop(RT::spawn(forward_commands(commands, peers, directory, shutdown)));
         Self { queue }
     }
 
@@ -50,13 +50,13 @@ impl Forwarder {
     }
 }
 
-async fn pass_on<RT: AsyncRuntime>(
+async fn forward_commands<RT: AsyncRuntime>(
     mut commands: mpsc::Receiver<(NodeId, Submitted)>,
     peers: Peers<RT>,
     directory: Directory,
     shutdown: Shutdown,
 ) {
-    let mut link: Option<Link> = None;
+    let mut link: Option<LeaderLink> = None;
     loop {
         let next = {
             let shutdown = pin!(shutdown.wait());
@@ -67,7 +67,7 @@ async fn pass_on<RT: AsyncRuntime>(
         let usable = link.take().filter(|link| link.leader == leader && link.is_open());
         let open = match usable {
             Some(open) => open,
-            None => match Link::open(&peers, &directory, leader) {
+            None => match LeaderLink::open(&peers, &directory, leader) {
                 Some(open) => open,
                 None => {
                     let words = "the leader is not a member this node knows";
@@ -81,19 +81,19 @@ async fn pass_on<RT: AsyncRuntime>(
     }
 }
 
-struct Link {
+struct LeaderLink {
     leader: NodeId,
     commands: mpsc::Sender<Command>,
-    waiting: Arc<Mutex<WaitingForAnswers>>,
+    waiting: Arc<Mutex<PendingReplies>>,
 }
 
 #[derive(Default)]
-struct WaitingForAnswers {
+struct PendingReplies {
     last_tag: u64,
     replies: BTreeMap<u64, ReplyTo>,
 }
 
-impl Link {
+impl LeaderLink {
     fn open<RT: AsyncRuntime>(
         peers: &Peers<RT>,
         directory: &Directory,
@@ -102,16 +102,16 @@ impl Link {
         let member = directory.get(leader)?;
         let mut client = peers.commands(leader, &member);
         let (commands, queue) = mpsc::channel(QUEUE_MAX);
-        let waiting: Arc<Mutex<WaitingForAnswers>> = Arc::default();
+        let waiting: Arc<Mutex<PendingReplies>> = Arc::default();
         let answered = waiting.clone();
         drop(RT::spawn(async move {
-            let why = match client.submit(messages(queue)).await {
+            let why = match client.submit(batch_messages(queue)).await {
                 Err(status) => status,
                 Ok(response) => {
                     let mut responses = response.into_inner();
                     loop {
                         match responses.message().await {
-                            Ok(Some(response)) => give_answers(&answered, response.outcomes),
+                            Ok(Some(response)) => deliver_outcomes(&answered, response.outcomes),
                             Ok(None) => break tonic::Status::unavailable("the stream ended"),
                             Err(status) => break status,
                         }
@@ -160,7 +160,7 @@ impl Link {
 }
 
 /// Batches waiting commands into messages.
-fn messages(queue: mpsc::Receiver<Command>) -> impl futures::Stream<Item = SubmitRequest> {
+fn batch_messages(queue: mpsc::Receiver<Command>) -> impl futures::Stream<Item = SubmitRequest> {
     stream::unfold(queue, |mut queue| async move {
         let mut commands = Vec::new();
         match queue.recv_many(&mut commands, COMMANDS_PER_MESSAGE_MAX).await {
@@ -170,7 +170,7 @@ fn messages(queue: mpsc::Receiver<Command>) -> impl futures::Stream<Item = Submi
     })
 }
 
-fn give_answers(waiting: &Mutex<WaitingForAnswers>, outcomes: Vec<Outcome>) {
+fn deliver_outcomes(waiting: &Mutex<PendingReplies>, outcomes: Vec<Outcome>) {
     let mut waiting = waiting.lock().unwrap_or_else(PoisonError::into_inner);
     for outcome in outcomes {
         let (tag, answer) = outcome_from_wire(outcome);

@@ -51,7 +51,7 @@ pub struct InboxLimits {
 }
 
 #[derive(Default)]
-struct Queue {
+struct InboxQueue {
     /// Commands with their arrival times.
     waiting: VecDeque<(Submitted, Duration)>,
     bytes: usize,
@@ -62,14 +62,14 @@ struct Queue {
 pub struct Inbox {
     limits: InboxLimits,
     now: Stopwatch,
-    queue: Mutex<Queue>,
+    queue: Mutex<InboxQueue>,
     filled: Notify,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Full {
     /// There is no room for a command of this class.
-    Pressed,
+    ClassFull,
     Closed,
 }
 
@@ -78,7 +78,7 @@ impl Inbox {
         Self { limits, now, queue: Mutex::default(), filled: Notify::new() }
     }
 
-    fn queue(&self) -> MutexGuard<'_, Queue> {
+    fn queue(&self) -> MutexGuard<'_, InboxQueue> {
         // Poisoning is harmless: no code under this lock panics midway.
         self.queue.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -109,7 +109,7 @@ impl Inbox {
             return Err((submitted, Full::Closed));
         }
         if queue.waiting.len() >= commands_max || queue.bytes + bytes > bytes_max {
-            return Err((submitted, Full::Pressed));
+            return Err((submitted, Full::ClassFull));
         }
         queue.bytes += bytes;
         queue.waiting.push_back((submitted, came));

@@ -23,8 +23,8 @@ mod tally;
 mod unanswered;
 mod way_in;
 
-pub use answer::{Answer, COMMAND_DEADLINE, ReplyTo, TakeAnswers};
-pub use arrivals::{Arrivals, PutAgain, is_over, told};
+pub use answer::{Answer, AnswerSink, COMMAND_DEADLINE, ReplyTo};
+pub use arrivals::{Arrivals, Reenqueues, is_over, told};
 pub use batcher::{BatchLimits, Batcher, BeginTerm, Term};
 pub use event_age::loggable_age;
 pub use forward::Forwarder;
@@ -33,6 +33,6 @@ pub use router::{CommandRouter, ask};
 pub use service::{
     CommandsService, MESSAGE_BYTES_MAX, answer_from_wire, answer_to_wire, outcome_from_wire,
 };
-pub use tally::{OUTCOMES, Origin, SubmitTally};
+pub use tally::{OUTCOMES, Origin, SubmitStats};
 pub use unanswered::Unanswered;
 pub use way_in::way_in;

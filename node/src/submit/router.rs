@@ -18,15 +18,15 @@ use super::answer::{Answer, COMMAND_DEADLINE, ReplyTo};
 use super::arrivals::Arrivals;
 use super::forward::Forwarder;
 use super::inbox::{Class, Full, Inbox, Submitted};
-use super::tally::{Origin, SubmitTally};
+use super::tally::{Origin, SubmitStats};
 use super::way_in::way_in;
-use crate::peers::Neighbours;
+use crate::peers::PeerProbes;
 use crate::raft::NodeId;
 use crate::replica::{Raft, State};
 use crate::rpc::Caller;
 
 /// How long to wait for this node to apply an entry that the leader has already acknowledged.
-const APPLIED_WITHIN: Duration = Duration::from_secs(1);
+const APPLY_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Accepts commands and routes them to the leader. Clones share state.
 pub struct CommandRouter<RT: AsyncRuntime> {
@@ -34,9 +34,9 @@ pub struct CommandRouter<RT: AsyncRuntime> {
     state: State,
     inbox: Arc<Inbox>,
     forwarder: Forwarder,
-    neighbours: Neighbours,
+    neighbours: PeerProbes,
     arrivals: Arrivals,
-    tally: Arc<SubmitTally>,
+    tally: Arc<SubmitStats>,
 }
 
 impl<RT: AsyncRuntime> Clone for CommandRouter<RT> {
@@ -67,16 +67,16 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
         state: State,
         inbox: Arc<Inbox>,
         forwarder: Forwarder,
-        neighbours: Neighbours,
+        neighbours: PeerProbes,
     ) -> Self {
         // Share the inbox's clock, so that one reading serves both.
-        let tally = Arc::new(SubmitTally::new(inbox.clock().clone()));
+        let tally = Arc::new(SubmitStats::new(inbox.clock().clone()));
         let arrivals = Arrivals::new(state.clone());
         Self { raft, state, inbox, forwarder, neighbours, arrivals, tally }
     }
 
     /// Returns the metrics for commands received by this node.
-    pub fn tally(&self) -> &Arc<SubmitTally> {
+    pub fn tally(&self) -> &Arc<SubmitStats> {
         &self.tally
     }
 
@@ -88,14 +88,14 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
 
     /// Submits a client's command. A follower forwards it to the leader, at most once.
     pub fn submit(&self, submitted: Submitted) {
-        self.submit_by(&self.route(), submitted);
+        self.submit_with_route(&self.route(), submitted);
     }
 
     /// Like `submit`, with a route computed once for a batch.
-    pub(super) fn submit_by(&self, route: &Route, mut submitted: Submitted) {
+    pub(super) fn submit_with_route(&self, route: &Route, mut submitted: Submitted) {
         submitted.reply_to.count(&self.tally, Origin::Client, route.came);
         match route.leads {
-            Ok(()) => self.take_in(submitted, route.came),
+            Ok(()) => self.enqueue_in_inbox(submitted, route.came),
             Err(Some(leader)) if !self.is_halted() => self.forwarder.forward(leader, submitted),
             Err(leader) => submitted
                 .reply_to
@@ -105,23 +105,23 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
 
     /// Submits a command forwarded by another node.
     pub(super) fn submit_forwarded(&self, route: &Route, submitted: Submitted) {
-        self.submit_here(route, submitted, Origin::Peer);
+        self.submit_local(route, submitted, Origin::Peer);
     }
 
     /// Returns whether the local state has no role for `principal`. Other nodes may still know it
     /// if this node is lagging, for example just after joining.
-    pub(super) fn is_stranger(&self, principal: &PrincipalId) -> bool {
+    pub(super) fn is_unknown_principal(&self, principal: &PrincipalId) -> bool {
         self.state.view().centre().roles_of(principal).is_empty()
     }
 
     fn submit_own(&self, submitted: Submitted) {
-        self.submit_here(&self.route(), submitted, Origin::Node);
+        self.submit_local(&self.route(), submitted, Origin::Node);
     }
 
-    fn submit_here(&self, route: &Route, mut submitted: Submitted, origin: Origin) {
+    fn submit_local(&self, route: &Route, mut submitted: Submitted, origin: Origin) {
         submitted.reply_to.count(&self.tally, origin, route.came);
         match route.leads {
-            Ok(()) => self.take_in(submitted, route.came),
+            Ok(()) => self.enqueue_in_inbox(submitted, route.came),
             Err(leader) => {
                 submitted.reply_to.answer(Answer::unavailable("this node does not lead", leader));
             }
@@ -158,7 +158,7 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
     /// it.
     pub async fn age_at(&self, index: u64, arrived: LogTime) -> Millis {
         // On timeout, the age is merely underestimated.
-        let _ = RT::timeout(APPLIED_WITHIN, self.state.wait_applied(index)).await;
+        let _ = RT::timeout(APPLY_TIMEOUT, self.state.wait_applied(index)).await;
         self.state.view().centre().now().since(arrived)
     }
 
@@ -168,14 +168,14 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
         reply_to.answer(answer);
     }
 
-    fn take_in(&self, submitted: Submitted, came: Duration) {
+    fn enqueue_in_inbox(&self, submitted: Submitted, came: Duration) {
         if self.is_halted() {
             submitted.reply_to.answer(Answer::unavailable("this node has stopped", None));
         } else if let Err((refused, why)) = self.inbox.put(submitted, came) {
             let words = match (why, refused.class) {
                 (Full::Closed, _) => "this node is ending",
-                (Full::Pressed, Class::Work) => "too many commands wait; try again in a moment",
-                (Full::Pressed, Class::Arrival) => {
+                (Full::ClassFull, Class::Work) => "too many commands wait; try again in a moment",
+                (Full::ClassFull, Class::Arrival) => {
                     "too many commands wait, and new contacts are held back first; try again in a \
                      moment"
                 }
@@ -190,16 +190,16 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
 
     /// Submits a command and waits up to [`COMMAND_DEADLINE`] for its response.
     pub async fn call(&self, submission: &Submission) -> Answer {
-        if let Some(refused) = self.unreadable_to_leader(submission) {
+        if let Some(refused) = self.check_leader_level(submission) {
             return refused;
         }
         let completed = self.complete_numbers(submission);
-        self.wait(completed.as_ref().unwrap_or(submission), Self::submit).await
+        self.submit_and_wait(completed.as_ref().unwrap_or(submission), Self::submit).await
     }
 
     /// Rejects a command that needs a higher feature level than the leader supports, since the
     /// leader could only report a decoding error. The cluster cannot be at that level yet.
-    fn unreadable_to_leader(&self, submission: &Submission) -> Option<Answer> {
+    fn check_leader_level(&self, submission: &Submission) -> Option<Answer> {
         let needs = submission.command.since();
         let now = self.state.view().centre().version();
         let leader = self.raft.as_leader().err().filter(|_| now > 0 && needs > now)?.leader_id?;
@@ -209,11 +209,15 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
 
     /// Like [`call`](Self::call), but never forwards. For commands that this node may write only as
     /// the leader.
-    pub async fn call_here(&self, submission: &Submission) -> Answer {
-        self.wait(submission, Self::submit_own).await
+    pub async fn call_local(&self, submission: &Submission) -> Answer {
+        self.submit_and_wait(submission, Self::submit_own).await
     }
 
-    async fn wait(&self, submission: &Submission, submit: fn(&Self, Submitted)) -> Answer {
+    async fn submit_and_wait(
+        &self,
+        submission: &Submission,
+        submit: fn(&Self, Submitted),
+    ) -> Answer {
         ask::<RT>(|submitted| submit(self, submitted), submission).await
     }
 }

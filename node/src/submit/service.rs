@@ -5,7 +5,7 @@ use std::pin::pin;
 use acd::codec::{decode_submission, encode_submission, reply_from_stored, reply_to_stored};
 use acd::rejection::Rejection;
 use futures::stream::{self, BoxStream};
-use language::refusal_values;
+use language::rejection_values;
 use openraft_rt::{AsyncRuntime, Instant as _, Select3};
 use proto::api::v1 as api;
 use proto::api::v1::answer::{Answer as Wire, Committed, Refused, Unavailable, Unknown};
@@ -17,7 +17,7 @@ use tokio::sync::mpsc::{self, UnboundedSender};
 use tonic::{Request, Response, Status, Streaming};
 
 use super::answer::{Answer, ReplyTo};
-use super::arrivals::{PutAgain, told};
+use super::arrivals::{Reenqueues, told};
 use super::forward::COMMANDS_PER_MESSAGE_MAX;
 use super::inbox::{Class, Submitted};
 use super::router::{CommandRouter, Route};
@@ -44,7 +44,7 @@ pub struct CommandsService<RT: AsyncRuntime> {
     pub shutdown: Shutdown,
 }
 
-enum Client {
+enum StreamClient {
     /// A node forwarding commands from clients that it has authenticated.
     Node,
     /// Any other client, acting on its own behalf.
@@ -63,9 +63,9 @@ impl<RT: AsyncRuntime> Commands for CommandsService<RT> {
         let caller = caller.ok_or_else(|| Status::unauthenticated("no certificate"))?;
         let client = if identity::node_of(&caller.principal).is_some() {
             self.directory.check_peer(Some(&caller), request.metadata())?;
-            Client::Node
+            StreamClient::Node
         } else {
-            Client::Other(caller)
+            StreamClient::Other(caller)
         };
         let (responses, out) = mpsc::channel(RESPONSES_WAITING_MAX);
         let (answers_to, answers) = mpsc::unbounded_channel();
@@ -77,7 +77,7 @@ impl<RT: AsyncRuntime> Commands for CommandsService<RT> {
             answers,
             responses,
             unanswered: Unanswered::default(),
-            put_again: PutAgain::default(),
+            put_again: Reenqueues::default(),
             ended: false,
         };
         drop(RT::spawn(self.shutdown.ends::<RT>(session.run())));
@@ -88,14 +88,14 @@ impl<RT: AsyncRuntime> Commands for CommandsService<RT> {
 
 struct Session<RT: AsyncRuntime> {
     router: CommandRouter<RT>,
-    client: Client,
+    client: StreamClient,
     requests: Streaming<SubmitRequest>,
     /// Responses arrive tagged with their command's number.
     answers_to: UnboundedSender<(u64, Answer)>,
     answers: mpsc::UnboundedReceiver<(u64, Answer)>,
     responses: mpsc::Sender<Result<SubmitResponse, Status>>,
     unanswered: Unanswered<RT>,
-    put_again: PutAgain,
+    put_again: Reenqueues,
     ended: bool,
 }
 
@@ -144,7 +144,7 @@ impl<RT: AsyncRuntime> Session<RT> {
                     }
                     let (route, now) = (self.router.route(), RT::Instant::now());
                     for command in commands {
-                        self.take_in(command, &route, now);
+                        self.submit_command(command, &route, now);
                     }
                 }
                 Select3::Second(Ok(None)) => self.ended = true,
@@ -170,22 +170,22 @@ impl<RT: AsyncRuntime> Session<RT> {
         }
     }
 
-    fn take_in(&mut self, command: Command, route: &Route, now: RT::Instant) {
+    fn submit_command(&mut self, command: Command, route: &Route, now: RT::Instant) {
         let Command { tag, submission, arrival, leads } = command;
         let number = self.unanswered.add(tag, now);
         let reply_to = ReplyTo::new(number, self.answers_to.clone());
         let caller = match &self.client {
-            Client::Node => {
+            StreamClient::Node => {
                 let class = if arrival { Class::Arrival } else { Class::Work };
                 let submitted = Submitted { submission, class, leads, reply_to };
                 return self.router.submit_forwarded(route, submitted);
             }
-            Client::Other(caller) => caller,
+            StreamClient::Other(caller) => caller,
         };
         let turn_away = |reply_to, answer| self.router.turn_away(reply_to, answer);
         if submission.len() > SUBMISSION_BYTES_MAX {
             let words = format!("a command has at most {SUBMISSION_BYTES_MAX} bytes");
-            return turn_away(reply_to, Answer::refused_here("malformed", words));
+            return turn_away(reply_to, Answer::rejected_locally("malformed", words));
         }
         let mut decoded = match decode_submission(&submission) {
             Ok(decoded) => decoded,
@@ -193,7 +193,7 @@ impl<RT: AsyncRuntime> Session<RT> {
         };
         if decoded.principal != caller.principal {
             let words = format!("{} may not speak for {}", caller.principal, decoded.principal);
-            return turn_away(reply_to, Answer::refused_here("not-yours", words));
+            return turn_away(reply_to, Answer::rejected_locally("not-yours", words));
         }
         if let Some(why) = decoded.command.terms().sent_by.not_streamed() {
             return turn_away(reply_to, Answer::refused(0, &Rejection::WrongMethod { why }));
@@ -203,7 +203,7 @@ impl<RT: AsyncRuntime> Session<RT> {
             && decoded.session.is_none()
             && !self.router.is_gateway(&caller.principal)
         {
-            if self.router.is_stranger(&caller.principal) {
+            if self.router.is_unknown_principal(&caller.principal) {
                 // Report unavailability rather than rejecting, as other nodes may know that it is a
                 // gateway.
                 let words = format!(
@@ -240,7 +240,8 @@ impl<RT: AsyncRuntime> Session<RT> {
             }
             None => submission,
         };
-        self.router.submit_by(route, Submitted::new(submission, &decoded.command, reply_to));
+        self.router
+            .submit_with_route(route, Submitted::new(submission, &decoded.command, reply_to));
     }
 }
 
@@ -253,7 +254,7 @@ pub fn answer_to_wire(answer: Answer) -> api::Answer {
             // Deduplicated responses are stored as text only, and leaders on the previous release
             // send no values, so parse them from the message.
             if values.is_empty() {
-                let read = refusal_values(&code, &message).into_iter();
+                let read = rejection_values(&code, &message).into_iter();
                 values = read.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
             }
             Wire::Refused(Refused { index, code, message, values })

@@ -51,7 +51,7 @@ fn outcome(answer: &Answer) -> usize {
 }
 
 /// A node's command metrics since startup.
-pub struct SubmitTally {
+pub struct SubmitStats {
     now: Stopwatch,
     answers: [[Counter; OUTCOMES.len()]; Origin::ALL.len()],
     /// Number of commands per entry proposed by this node.
@@ -60,13 +60,13 @@ pub struct SubmitTally {
     pub latencies_us: Histogram<{ LATENCIES_US.len() }>,
 }
 
-impl fmt::Debug for SubmitTally {
+impl fmt::Debug for SubmitStats {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("SubmitTally").field("answers", &self.answers).finish_non_exhaustive()
     }
 }
 
-impl SubmitTally {
+impl SubmitStats {
     /// Creates zeroed metrics. `now` is the clock for latencies.
     pub fn new(now: Stopwatch) -> Self {
         Self {

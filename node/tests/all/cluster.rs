@@ -180,7 +180,7 @@ async fn cluster_survives_leadership_transfer_to_down_node() {
     let gone = leads % 3 + 1;
     cluster.stop(gone).await;
     // The cluster accepts commands again, whether or not a third node led in the meantime.
-    cluster.node(leads).hand_over_to(gone).await;
+    cluster.node(leads).transfer_leadership_to(gone).await;
     cluster.reply(leads, ADMIN, put_skill("after")).await;
     cluster.start(gone).await;
     cluster.agree().await;

@@ -9,7 +9,7 @@ use acd::command::{ClusterCommand, Command};
 use acd::ids::NodeId;
 use node::config::{NodeConfig, Profile};
 use node::explain::Explain;
-use node::founding::{Founded, Founding, FoundingError, Plan};
+use node::founding::{BootstrapConfig, BootstrapError, NewCluster, Plan};
 use node::identity::{Authority, Identity, KeyKind, Validity};
 use node::setup::{Setup, SetupError};
 use rand::SeedableRng;
@@ -41,8 +41,8 @@ fn plan(text: &str) -> Result<Plan, String> {
     Plan::parse(text, Path::new("plan.toml")).map_err(|error| error.explain().to_string())
 }
 
-fn founded(seed: u64) -> Founded {
-    Founded::from_plan(&plan(PLAN).unwrap(), VALID, &mut StdRng::seed_from_u64(seed)).unwrap()
+fn founded(seed: u64) -> NewCluster {
+    NewCluster::from_plan(&plan(PLAN).unwrap(), VALID, &mut StdRng::seed_from_u64(seed)).unwrap()
 }
 
 #[test]
@@ -109,7 +109,7 @@ fn non_empty_directory_is_not_modified() {
     let folder = tempfile::tempdir().unwrap();
     fs::write(folder.path().join("ca.pem"), "another").unwrap();
     let error = founded(1).write(folder.path()).unwrap_err();
-    assert!(matches!(error, FoundingError::NotEmpty { .. }), "{error}");
+    assert!(matches!(error, BootstrapError::NotEmpty { .. }), "{error}");
     assert_eq!(fs::read_to_string(folder.path().join("ca.pem")).unwrap(), "another");
     assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 1);
 }
@@ -215,7 +215,7 @@ fn plan_warns_if_site_loss_breaks_quorum() {
 fn edited_bootstrap_file_is_rejected() {
     let text = founded(1).founding.to_toml();
     let parse = |text: &str| {
-        Founding::parse(text, Path::new("founding.toml"))
+        BootstrapConfig::parse(text, Path::new("founding.toml"))
             .map_err(|error| error.explain().to_string())
     };
     assert_eq!(parse(&text).unwrap(), founded(1).founding);

@@ -172,7 +172,7 @@ async fn node_other_than_dialled_is_rejected() {
     let ends =
         meet(client(&node(&authority, 1), START_MS), &node(&authority, 3), 2, START_MS).await;
     let error = ends.client.unwrap_err();
-    let HandshakeError::OtherName { dialled, shown } = &error else { panic!("{error}") };
+    let HandshakeError::NameMismatch { dialled, shown } = &error else { panic!("{error}") };
     assert!(dialled.starts_with("node-2."), "{dialled}");
     assert!(shown.contains("node-3."), "{shown}");
     assert!(error.to_string().contains("check the addresses of the members"), "{error}");
@@ -256,7 +256,7 @@ async fn older_tls_is_rejected() {
         near.write_all(&first).await.unwrap();
         let error = acceptor.accept(far).await.err().unwrap();
         let error = HandshakeError::of(&error);
-        assert_eq!(error, HandshakeError::OtherProtocol);
+        assert_eq!(error, HandshakeError::ProtocolMismatch);
         assert!(error.to_string().contains("TLS 1.3"), "{error}");
     }
 }

@@ -18,13 +18,13 @@ use acd::text::Address;
 use acd::time::Millis;
 use node::TokioRuntime;
 use node::daemon::Daemon;
-use node::founding::{AUTHORITY_FILE, Founded};
+use node::founding::{AUTHORITY_FILE, NewCluster};
 use node::identity::{Authority, ClusterId, join_name, pinned_config, sha256};
 use node::joining::{JoinError, Pending, TokenKey};
 use node::rpc::{Channel, Dial, Timer};
 use node::seams::{RealDisk, SystemClock, WallClock};
 use node::setup::Setup;
-use node::storage::records::{Looked, RECORD_FOLDER, RecordStore};
+use node::storage::records::{RECORD_DIR, RecordCheck, RecordStore};
 use proto::api::v1 as api;
 use proto::api::v1::reads_client::ReadsClient;
 use tokio::runtime::Runtime;
@@ -124,7 +124,7 @@ async fn joining_or_returning_node_backfills_remaining_records() {
     // Writes until two segments follow an entry that has been purged from the log, then moves the
     // earlier segments away.
     async fn forget(cluster: &mut Cluster, upto: u64) -> u64 {
-        let folder = cluster.data(1).join(RECORD_FOLDER);
+        let folder = cluster.data(1).join(RECORD_DIR);
         // A segment's file name contains the first and last entry that it covers.
         let segments = || {
             // The directory does not exist until the first segment is written.
@@ -168,7 +168,7 @@ async fn joining_or_returning_node_backfills_remaining_records() {
     };
     let has_all = |daemon: &Daemon| daemon.node().records().missing().is_empty();
     // An empty segment marks a range that no node has any more.
-    let begins = |records: &Looked| {
+    let begins = |records: &RecordCheck| {
         let with_records = records.segments.iter().find(|segment| segment.records > Some(0));
         with_records.map(|segment| segment.from)
     };
@@ -193,7 +193,7 @@ async fn joining_or_returning_node_backfills_remaining_records() {
 }
 
 /// Inspects the records in a data directory.
-fn records(data: &Path) -> Looked {
+fn records(data: &Path) -> RecordCheck {
     RecordStore::look(Arc::new(RealDisk::new(data))).unwrap()
 }
 
@@ -318,7 +318,7 @@ async fn unanswered_join_continues_with_new_token_after_expiry() {
     let pending = unheard.begin(&first);
     let error = unheard.ask(&first, &pending).await.unwrap_err();
     assert!(matches!(&error, JoinError::Refused { code, .. } if code == "token-expired"));
-    assert!(pending.is_unknown_after(&error));
+    assert!(pending.is_unregistered_after(&error));
     pending.undo().unwrap();
     let third = invite(&cluster, 102, "lviv", NodeRole::Learner).await;
     unheard.join(&third).await.daemon.stop().await;
@@ -373,7 +373,7 @@ fn last_ca_key_copy_is_kept_until_voter_has_it() {
 async fn keep_the_last_copy(log: &Path) {
     // Only node 1 has the key; the other nodes' disks cannot store it.
     let obstacle = |folder: &Path| folder.join(format!("{AUTHORITY_FILE}.new"));
-    let prepare = |founded: &Founded, folder: &Path| match folder.ends_with("node-1") {
+    let prepare = |founded: &NewCluster, folder: &Path| match folder.ends_with("node-1") {
         true => founded.authority.save(&folder.join(AUTHORITY_FILE)).unwrap(),
         false => fs::create_dir(obstacle(folder)).unwrap(),
     };

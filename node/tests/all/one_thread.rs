@@ -10,7 +10,7 @@ use node::TokioRuntime;
 use node::api::{ReadsService, Viewer};
 use node::config::Profile;
 use node::daemon::Daemon;
-use node::founding::{Founded, Plan, PlannedNode, Terms};
+use node::founding::{NewCluster, Plan, PlannedNode, Terms};
 use node::identity::Validity;
 use node::seams::{RealDisk, SystemClock, TcpAcceptor, WallClock};
 use node::setup::Setup;
@@ -42,7 +42,7 @@ async fn long_query_does_not_block_single_threaded_nodes() {
     };
     let now_ms = SystemClock.now_ms();
     let terms = Terms { nodes: Validity::of_node(now_ms), others: Validity::lasting(now_ms) };
-    let founded = Founded::from_plan(&plan, terms, &mut TokioRuntime::thread_rng()).unwrap();
+    let founded = NewCluster::from_plan(&plan, terms, &mut TokioRuntime::thread_rng()).unwrap();
     let all = folder.path().join("all");
     founded.write(&all).unwrap();
     let mut daemons = Vec::new();
@@ -57,7 +57,7 @@ async fn long_query_does_not_block_single_threaded_nodes() {
 
     let (go_on, may_end) = mpsc::channel();
     let answer = reads.look(
-        Viewer::Unlimited,
+        Viewer::Unscoped,
         false,
         |_, _| Ok(()),
         move |_, _, ()| may_end.recv_timeout(PATIENCE).is_ok(),

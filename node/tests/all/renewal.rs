@@ -11,7 +11,7 @@ use acd::ids::NodeId;
 use acd::site::NodeRole;
 use node::TokioRuntime;
 use node::daemon::Daemon;
-use node::founding::{AUTHORITY_FILE, Founded, IDENTITY_FILE, P256_FILE};
+use node::founding::{AUTHORITY_FILE, IDENTITY_FILE, NewCluster, P256_FILE};
 use node::identity::{Identity, KeyKind, NewKey, Validity, client_config, node_name, principal_of};
 use node::peers::Peers;
 use node::raft::Member;
@@ -77,7 +77,7 @@ async fn told_s(daemon: &Daemon) -> u64 {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn voter_renews_its_own_certificate() {
     let settings = "\n[metrics]\nlisten = \"127.0.0.1:0\"\n";
-    let keep = |founded: &Founded, folder: &Path| {
+    let keep = |founded: &NewCluster, folder: &Path| {
         founded.authority.save(&folder.join(AUTHORITY_FILE)).unwrap();
     };
     let how = How { sites: &["kyiv"], settings, valid: short(), prepare: &keep, ..How::default() };
@@ -100,7 +100,7 @@ async fn voter_renews_its_own_certificate() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn renewed_certificate_is_served_only_once_persisted() {
     let obstacle = |folder: &Path| folder.join(format!("{IDENTITY_FILE}.new"));
-    let prepare = |founded: &Founded, folder: &Path| {
+    let prepare = |founded: &NewCluster, folder: &Path| {
         founded.authority.save(&folder.join(AUTHORITY_FILE)).unwrap();
         fs::create_dir(obstacle(folder)).unwrap();
     };

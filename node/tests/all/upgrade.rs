@@ -13,7 +13,7 @@ use acd::roles::Role;
 use node::daemon::DaemonError;
 use node::explain::Explain;
 use node::storage::StorageError;
-use node::storage::records::OLD_INDEX_FOLDER;
+use node::storage::records::OLD_INDEX_DIR;
 use prost::Message;
 use proto::api::v1 as api;
 use proto::api::v1::answer::Answer as Outcome;
@@ -235,7 +235,7 @@ async fn old_index_is_kept_while_downgrade_is_possible() {
     let how = How { rules: 2, sites: &["kyiv"], ..How::default() };
     let mut cluster = Cluster::found_as(how).await;
     cluster.stop(1).await;
-    let index = cluster.data(1).join(OLD_INDEX_FOLDER);
+    let index = cluster.data(1).join(OLD_INDEX_DIR);
     fs::create_dir(&index).unwrap();
     fs::write(index.join("db"), "keys").unwrap();
     for name in ["new-program", "once-more"] {

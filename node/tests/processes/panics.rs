@@ -4,7 +4,7 @@ use std::process::{Command, Output, Stdio};
 use std::time::Duration;
 
 use node::panics;
-use node::program::{LogFormat, RunOptions, in_foreground};
+use node::program::{LogFormat, RunOptions, run_in_foreground};
 use test_support::unread;
 
 /// Runs one test of this binary in a child process.
@@ -19,7 +19,7 @@ fn run(test: &str, errors: impl Into<Stdio>) -> Output {
 fn panic_after(work: impl FnOnce()) {
     let log = "info".to_owned();
     let options = RunOptions { stop_at_end_of_input: false, log_format: LogFormat::Text, log };
-    let ended = in_foreground(&options, |_| async {
+    let ended = run_in_foreground(&options, |_| async {
         work();
         drop(tokio::spawn(async { panic!("a fault of the program") }));
         tokio::time::sleep(Duration::from_secs(60)).await;
@@ -32,7 +32,7 @@ fn panic_after(work: impl FnOnce()) {
 #[ignore = "ends its process; run by a test below"]
 fn panics_in_a_task() {
     panic_after(|| {
-        assert!(panics::contain(|| panic!("contained")).is_err());
+        assert!(panics::contain_panic(|| panic!("contained")).is_err());
         let own = std::thread::Builder::new().name("sled-io-1".into());
         let own = own.spawn(|| panic!("in a thread of the index")).unwrap();
         assert!(own.join().is_err());

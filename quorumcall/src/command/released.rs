@@ -24,7 +24,7 @@ fn program(name: &str) -> Command {
 /// An argument in the list's notation: `SITE`, `[AGENT]…`, `[-o|--output table|json]`,
 /// `[--watch [DURATION]]`.
 #[derive(Debug)]
-struct Released<'a> {
+struct ReleasedArgument<'a> {
     /// The short and long names. Empty for a positional argument.
     names: Vec<&'a str>,
     /// The value's name, or its possible values.
@@ -34,7 +34,7 @@ struct Released<'a> {
     is_list: bool,
 }
 
-impl<'a> Released<'a> {
+impl<'a> ReleasedArgument<'a> {
     fn read(text: &'a str) -> Self {
         let (text, is_list) = text.strip_suffix('…').map_or((text, false), |text| (text, true));
         let inner = text.strip_prefix('[').and_then(|text| text.strip_suffix(']'));
@@ -80,7 +80,7 @@ impl<'a> Released<'a> {
 }
 
 /// Returns the ways in which `command` is incompatible with its released arguments.
-fn lost(command: &Command, released: &[Released]) -> Vec<String> {
+fn lost(command: &Command, released: &[ReleasedArgument]) -> Vec<String> {
     let mut lost = Vec::new();
     let mut known = Vec::new();
     let mut places = command.get_positionals();
@@ -116,7 +116,7 @@ fn released_commands_and_options_still_exist() {
             continue;
         };
         let arguments = arguments.split("  ").filter(|text| !text.is_empty());
-        let released: Vec<_> = arguments.map(Released::read).collect();
+        let released: Vec<_> = arguments.map(ReleasedArgument::read).collect();
         all.extend(lost(command, &released).into_iter().map(|lost| format!("{path}: {lost}")));
     }
     assert!(all.is_empty(), "{}", all.join("\n"));
@@ -148,7 +148,7 @@ fn incompatible_changes_are_detected() {
         .arg(Arg::new("to").long("to").alias("towards").value_parser(["lviv", "kyiv"]))
         .arg(Arg::new("yes").long("yes").short('y').action(ArgAction::SetTrue));
     let lost = |released: &[&str]| {
-        let released: Vec<_> = released.iter().map(|text| Released::read(text)).collect();
+        let released: Vec<_> = released.iter().map(|text| ReleasedArgument::read(text)).collect();
         lost(&today, &released)
     };
     assert_eq!(lost(&["SITE", "[--towards kyiv]", "[-y|--yes]"]), Vec::<String>::new());

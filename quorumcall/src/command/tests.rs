@@ -36,10 +36,10 @@ fn console_knows_shell_only_commands() {
 #[test]
 fn node_noun_has_operator_and_daemon_subcommands() {
     let words = |line: &str| line.split(' ').map(OsString::from).collect::<Vec<_>>();
-    let own = for_the_daemon(&words("quorumcall node run --data d")).expect("the daemon's");
+    let own = daemon_arguments(&words("quorumcall node run --data d")).expect("the daemon's");
     assert_eq!(own, ["quorumcall node", "run", "--data", "d"]);
-    assert_eq!(for_the_daemon(&words("quorumcall node list")), None);
-    assert_eq!(for_the_daemon(&words("quorumcall site run")), None);
+    assert_eq!(daemon_arguments(&words("quorumcall node list")), None);
+    assert_eq!(daemon_arguments(&words("quorumcall site run")), None);
     let help = whole().find_subcommand_mut("node").expect("a noun").render_help().to_string();
     for verb in ["list", "promote", "run", "init", "join", "found", "issue", "check", "recover"] {
         assert!(help.contains(&format!("\n  {verb} ")), "{verb}: {help}");

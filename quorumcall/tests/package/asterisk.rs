@@ -150,7 +150,7 @@ async fn call(asterisk: &Asterisk) {
         }
         let call = caller.call("600");
         call.until_hears("music").await;
-        if let Ok(rings) = timeout(RINGS_WITHIN, anna.until_rings()).await {
+        if let Ok(rings) = timeout(RINGS_WITHIN, anna.next_incoming_call()).await {
             rings.answer();
             // The connector may just have timed out a phone that rang late.
             let talks = tokio::select! {

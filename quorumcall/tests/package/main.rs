@@ -328,7 +328,7 @@ fn the_package_installs_and_neither_an_upgrade_stops_the_node_nor_a_purge_delete
     }
     // Without an Asterisk, the connector keeps waiting.
     let asterisk = phone_lab::has_asterisk().then(asterisk::set_up);
-    let etc_asterisk = asterisk.as_ref().map(Asterisk::etc);
+    let etc_asterisk = asterisk.as_ref().map(Asterisk::config_dir);
     let mut machine = Machine::unpack(&empty_debian(), etc_asterisk);
     package(&machine);
 

@@ -46,7 +46,7 @@ async fn ask_first(caller: &Call, [agent, colleague]: [&Phone; 2], name: &str, j
     talks.hold().await;
     caller.until_hears("music").await;
     let asks = agent.call(name);
-    let asked = colleague.until_rings().await;
+    let asked = colleague.next_incoming_call().await;
     asked.answer();
     asks.until_hears(name).await;
     let accepted = match joins {
@@ -56,7 +56,7 @@ async fn ask_first(caller: &Call, [agent, colleague]: [&Phone; 2], name: &str, j
     assert_eq!(accepted, 202);
     asked.until_over().await;
     talks.until_over().await;
-    colleague.until_rings().await.answer();
+    colleague.next_incoming_call().await.answer();
     caller.until_hears(name).await;
 }
 
@@ -77,7 +77,7 @@ fn remote_phone_rings_transfers_and_survives_asterisk_stop() {
         lena.call("*45").until_over().await;
         centre.until_ready("lena");
         let call = ann.call("600");
-        let lenas = lena.until_rings().await;
+        let lenas = lena.next_incoming_call().await;
         assert!(lenas.header("From").contains("support: ann"), "{}", lenas.header("From"));
         lenas.answer();
         call.until_hears("lena").await;
@@ -90,7 +90,7 @@ fn remote_phone_rings_transfers_and_survives_asterisk_stop() {
         borys.call("*45").until_over().await;
         centre.until_ready("borys");
         lenas.transfer("601").await;
-        let boryss = borys.until_rings().await;
+        let boryss = borys.next_incoming_call().await;
         boryss.answer();
         call.until_hears("borys").await;
         lenas.until_over().await;
@@ -100,7 +100,7 @@ fn remote_phone_rings_transfers_and_survives_asterisk_stop() {
         boryss.transfer("lena").await;
         assert_eq!(boryss.until_transferred().await, 200);
         boryss.until_over().await;
-        let lenas = lena.until_rings().await;
+        let lenas = lena.next_incoming_call().await;
         lenas.answer();
         call.until_hears("lena").await;
         for joins in [false, true] {
@@ -117,7 +117,7 @@ fn remote_phone_rings_transfers_and_survives_asterisk_stop() {
         centre.until_not_ready("borys", "lunch");
         let call = ann.call("600");
         for to in ["nobody", "0447654321"] {
-            let lenas = lena.until_rings().await;
+            let lenas = lena.next_incoming_call().await;
             lenas.answer();
             call.until_hears("lena").await;
             lenas.hold().await;
@@ -125,7 +125,7 @@ fn remote_phone_rings_transfers_and_survives_asterisk_stop() {
             lenas.transfer(to).await;
             lenas.hang_up();
         }
-        let outside = ann.until_rings().await;
+        let outside = ann.next_incoming_call().await;
         outside.answer();
         outside.until_hears("ann").await;
         call.hang_up();
@@ -133,12 +133,12 @@ fn remote_phone_rings_transfers_and_survives_asterisk_stop() {
 
         // Stop the Asterisk at the agent's site: the caller goes to another agent.
         let call = ann.call("600");
-        lena.until_rings().await.answer();
+        lena.next_incoming_call().await.answer();
         call.until_hears("lena").await;
         borys.call("*45").until_over().await;
         centre.until_ready("borys");
         lviv.stop();
-        let boryss = borys.until_rings().await;
+        let boryss = borys.next_incoming_call().await;
         boryss.answer();
         call.until_hears("borys").await;
         call.hang_up();
@@ -165,7 +165,7 @@ fn caller_is_rerouted_when_remote_phone_or_link_fails() {
         let _in_kyiv = centre.connect("kyiv", &kyiv);
         let mut in_lviv = centre.connect("lviv", &lviv);
         let (lena, borys, ann) = (lviv.phone("lena"), kyiv.phone("borys"), kyiv.caller("ann"));
-        kyiv.until_reaches("lviv");
+        kyiv.until_reachable("lviv");
         lena.call("*45").until_over().await;
         centre.until_ready("lena");
         let (call, lenas) = talk(&ann, &lena, "lena").await;
@@ -174,7 +174,7 @@ fn caller_is_rerouted_when_remote_phone_or_link_fails() {
         centre.until_ready("borys");
 
         network::cut(kyiv.sip().ip(), lviv.sip().ip());
-        let boryss = borys.until_rings().await;
+        let boryss = borys.next_incoming_call().await;
         boryss.answer();
         call.until_hears("borys").await;
         boryss.until_hears("ann").await;
@@ -186,7 +186,7 @@ fn caller_is_rerouted_when_remote_phone_or_link_fails() {
         // A held call is silent anyway, so Asterisk detects the failure by qualifying phones and
         // trunks.
         network::mend();
-        kyiv.until_reaches("lviv");
+        kyiv.until_reachable("lviv");
         for (is_cut, is_unheard) in [(false, false), (false, true), (true, false)] {
             borys.call("*461").until_over().await;
             lena.call("*45").until_over().await;
@@ -203,17 +203,17 @@ fn caller_is_rerouted_when_remote_phone_or_link_fails() {
             }
             if is_unheard {
                 // Asterisk reports only changes, and no connector is running to receive this one.
-                lviv.until_misses("lena");
+                lviv.until_unreachable("lena");
                 in_lviv.start();
             }
-            let boryss = borys.until_rings().await;
+            let boryss = borys.next_incoming_call().await;
             boryss.answer();
             call.until_hears("borys").await;
             call.hang_up();
             boryss.until_over().await;
             if !is_cut {
                 lena.switch_on();
-                lviv.until_reaches("lena");
+                lviv.until_reachable("lena");
             }
         }
     });

@@ -74,9 +74,9 @@ fn callback_keeps_queue_position_and_ends_with_survey() {
         connector.start();
 
         anna.call("*45").until_over().await;
-        let annas = anna.until_rings().await;
+        let annas = anna.next_incoming_call().await;
         annas.answer();
-        let back = ann.until_rings().await;
+        let back = ann.next_incoming_call().await;
         back.answer();
         back.until_hears("anna").await;
         annas.until_hears("ann").await;

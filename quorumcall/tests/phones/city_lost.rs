@@ -53,9 +53,9 @@ fn another_site_places_callbacks_of_lost_site() {
         centre.until_stage(&contact, "stranded");
 
         lena.call("*45").until_over().await;
-        let lenas = lena.until_rings().await;
+        let lenas = lena.next_incoming_call().await;
         lenas.answer();
-        let back = ann_by_lviv.until_rings().await;
+        let back = ann_by_lviv.next_incoming_call().await;
         back.answer();
         back.until_hears("lena").await;
         lenas.until_hears("ann-by-lviv").await;
@@ -80,9 +80,9 @@ async fn ring_until_kyiv_dies(name: &str, with_connector: bool) {
     call.until_over().await;
     let contact = centre.contact();
     lena.call("*45").until_over().await;
-    let lenas = lena.until_rings().await;
+    let lenas = lena.next_incoming_call().await;
     lenas.answer();
-    ann.until_rings().await;
+    ann.next_incoming_call().await;
     if with_connector {
         at_kyiv.kill();
     }
@@ -118,7 +118,7 @@ fn lost_call_frees_agent_and_erasure_reaches_both_sites() {
         lena.call("*45").until_over().await;
         centre.until_ready("lena");
         let call = ann.dial(Dial::to("600").from(CUSTOMER));
-        let lenas = lena.until_rings().await;
+        let lenas = lena.next_incoming_call().await;
         lenas.answer();
         call.until_hears("lena").await;
         let contact = centre.contact();
@@ -131,7 +131,7 @@ fn lost_call_frees_agent_and_erasure_reaches_both_sites() {
         lenas.until_over().await;
         // The same customer, through another carrier.
         let next = olha.dial(Dial::to("600").from(CUSTOMER));
-        let lenas = lena.until_rings().await;
+        let lenas = lena.next_incoming_call().await;
         lenas.answer();
         next.until_hears("lena").await;
         assert_eq!(centre.until_closed(&contact), ("handled".into(), "lena".into()));
@@ -169,7 +169,7 @@ fn home_agent_gets_next_call_after_asterisk_dies() {
         let mut at_lena = Desk::open(&centre, "lena").await;
         let call = ann.call("600");
         let (contact, _) = at_lena.accept().await;
-        by_kyiv.until_rings().await.answer();
+        by_kyiv.next_incoming_call().await.answer();
         call.until_hears("lena").await;
         at_lena.until(Stage::Connected).await;
 
@@ -178,7 +178,7 @@ fn home_agent_gets_next_call_after_asterisk_dies() {
         assert_eq!(centre.until_closed(&contact), ("handled".into(), "lena".into()));
         let next = olha.call("600");
         at_lena.accept().await;
-        let lenas = by_lviv.until_rings().await;
+        let lenas = by_lviv.next_incoming_call().await;
         lenas.answer();
         next.until_hears("lena-by-lviv").await;
         next.hang_up();

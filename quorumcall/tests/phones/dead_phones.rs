@@ -33,7 +33,7 @@ fn surviving_party_is_rerouted_when_phone_dies() {
         assert_eq!(anna.called(), 0);
         anna.register().await;
         anna.call("*45").until_over().await;
-        let annas = anna.until_rings().await;
+        let annas = anna.next_incoming_call().await;
         annas.answer();
         anns.until_hears("anna").await;
 
@@ -51,7 +51,7 @@ fn surviving_party_is_rerouted_when_phone_dies() {
         annas.hold().await;
         olehs.until_hears("music").await;
         anna.switch_off();
-        let viras = vira.until_rings().await;
+        let viras = vira.next_incoming_call().await;
         viras.answer();
         olehs.until_hears("vira").await;
         viras.until_hears("oleh").await;

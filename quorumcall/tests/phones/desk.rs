@@ -117,7 +117,7 @@ fn consultation_plays_music_and_transfer_reuses_channel() {
 
         let call = ann.call("600");
         let (contact, token) = at_anna.accept().await;
-        let annas = anna.until_rings().await;
+        let annas = anna.next_incoming_call().await;
         annas.answer();
         call.until_hears("anna").await;
         at_anna.until(Stage::Connected).await;
@@ -126,7 +126,7 @@ fn consultation_plays_music_and_transfer_reuses_channel() {
         // connected.
         let listen = ["agent", "listen", "anna", "--phone", "vira", "--barge", "--reason", "help"];
         centre.must(&listen);
-        let viras = vira.until_rings().await;
+        let viras = vira.next_incoming_call().await;
         viras.answer();
         viras.until_hears("ann+anna").await;
         at_anna.work(Command::Hold(work::Hold { contact: contact.clone(), token })).await;
@@ -141,7 +141,7 @@ fn consultation_plays_music_and_transfer_reuses_channel() {
         let ask = work::Consult { contact: contact.clone(), token, consult, to: agent("borys") };
         at_anna.work(Command::Consult(ask)).await;
         at_borys.accept().await;
-        let boryss = borys.until_rings().await;
+        let boryss = borys.next_incoming_call().await;
         boryss.answer();
         annas.until_hears("borys").await;
         call.until_hears("music").await;

@@ -39,7 +39,7 @@ fn dial_plan_may_use_every_function_after_queue() {
         let waits = ann.call("600");
         waits.until_hears("queue-youarenext").await;
         anna.call("*45").until_over().await;
-        let rings = anna.until_rings().await;
+        let rings = anna.next_incoming_call().await;
         rings.answer();
         waits.until_hears("anna").await;
         rings.hang_up();
@@ -49,7 +49,7 @@ fn dial_plan_may_use_every_function_after_queue() {
         let (call, rings) = talk(&ann, &anna, "anna").await;
         rings.transfer("0441112233").await;
         assert_eq!(rings.until_transferred().await, 200);
-        let outside = taxi.until_rings().await;
+        let outside = taxi.next_incoming_call().await;
         outside.answer();
         call.until_hears("taxi").await;
         call.hang_up();

@@ -69,21 +69,21 @@ fn hot_desk_agent_logs_in_dials_out_and_transfers() {
         at_borys.ask(Request::Ready(Ready {})).await;
 
         let doras = vira.call("0441234567");
-        let anns = ann.until_rings().await;
+        let anns = ann.next_incoming_call().await;
         let contact = centre.contact();
         anns.refuse(486);
         assert_eq!(doras.until_over().await.code, 486);
         assert_eq!(centre.until_closed(&contact), ("busy".into(), "dora".into()));
 
         let doras = vira.call("*490441234567");
-        let anns = ann.until_rings().await;
+        let anns = ann.next_incoming_call().await;
         anns.answer();
         doras.until_hears("ann").await;
         let contact = centre.contact();
         doras.transfer("601").await;
         assert_eq!(doras.until_transferred().await, 200);
         at_borys.accept().await;
-        let boryss = borys.until_rings().await;
+        let boryss = borys.next_incoming_call().await;
         boryss.answer();
         anns.until_hears("borys").await;
         doras.until_over().await;
@@ -118,7 +118,7 @@ fn hot_desking_without_password_allows_any_login() {
         assert_eq!(vira.call("*44204").until_over().await.code, 0);
         centre.until_presence("vira", "offline");
         let call = ann.call("600");
-        let rings = vira.until_rings().await;
+        let rings = vira.next_incoming_call().await;
         rings.answer();
         call.until_hears("vira").await;
         let contact = centre.contact();
@@ -145,7 +145,7 @@ fn desktop_agent_takes_calls_at_hot_desk_and_home() {
             at_anna.ask(Request::UsePhone(UsePhone { phone: Some(there), alone: false })).await;
             let call = ann.call("600");
             at_anna.accept().await;
-            let rings = phone.until_rings().await;
+            let rings = phone.next_incoming_call().await;
             rings.answer();
             call.until_hears(voice).await;
             rings.until_hears("ann").await;
@@ -159,7 +159,7 @@ fn desktop_agent_takes_calls_at_hot_desk_and_home() {
         at_anna.ask(Request::UsePhone(UsePhone { phone: Some(there), alone: false })).await;
         let call = ann.call("600");
         at_anna.accept().await;
-        borys.until_rings().await.answer();
+        borys.next_incoming_call().await.answer();
         call.until_hears("borys").await;
         at_anna.ask(Request::UsePhone(UsePhone { phone: None, alone: false })).await;
         let mut at_borys = Desk::open(&centre, "borys").await;
@@ -170,7 +170,7 @@ fn desktop_agent_takes_calls_at_hot_desk_and_home() {
         assert_eq!(borys.called(), 2, "it is in use");
         call.hang_up();
         at_borys.accept().await;
-        borys.until_rings().await.answer();
+        borys.next_incoming_call().await.answer();
         next.until_hears("borys").await;
     });
 }

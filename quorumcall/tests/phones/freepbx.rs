@@ -68,7 +68,7 @@ fn set_up(asterisk: &Asterisk, options: &str) -> Output {
     let command = page.lines().find_map(|line| line.strip_prefix(folder)).expect("a command");
     let (command, _) = command.split_once(" #").unwrap_or((command, ""));
 
-    let place = asterisk.etc().parent().expect("a folder").to_owned();
+    let place = asterisk.config_dir().parent().expect("a folder").to_owned();
     let samples = Path::new(env!("CARGO_MANIFEST_DIR")).join("../deploy/asterisk");
     let copies = place.join("samples");
     for folder in [&copies, &place.join("connector")] {
@@ -80,7 +80,7 @@ fn set_up(asterisk: &Asterisk, options: &str) -> Output {
     // Point the script at this Asterisk's directories, and skip the connector's user account.
     let script = fs::read_to_string(copies.join("set-up")).expect("a script");
     let script = script
-        .replace("/etc/asterisk", &asterisk.etc().display().to_string())
+        .replace("/etc/asterisk", &asterisk.config_dir().display().to_string())
         .replace("/etc/quorumcall", &place.join("connector").display().to_string())
         .replace("/var/spool/asterisk", &place.join("spool").display().to_string())
         .replace("chown quorumcall-gateway", "chown root");
@@ -117,14 +117,14 @@ fn freepbx_set_up_preserves_numbers_and_files() {
         kyiv.cli("database put DEVICE 202/dial PJSIP/202");
 
         // 600 is already taken by a ring group.
-        let before = files(&kyiv.etc());
+        let before = files(&kyiv.config_dir());
         let run = set_up(&kyiv, "");
         let said = String::from_utf8_lossy(&run.stderr);
         assert!(!run.status.success() && said.contains("600 is \"600\" in"), "{run:?}");
-        assert_eq!(files(&kyiv.etc()), before);
+        assert_eq!(files(&kyiv.config_dir()), before);
         let run = set_up(&kyiv, "--number 699");
         assert!(run.status.success(), "{run:?}");
-        let after = files(&kyiv.etc());
+        let after = files(&kyiv.config_dir());
         for (name, text) in &before {
             let is_free = name.ends_with("_custom.conf");
             assert!(after[name] == *text || is_free && after[name].starts_with(text), "{name}");
@@ -132,10 +132,10 @@ fn freepbx_set_up_preserves_numbers_and_files() {
         // The script is idempotent.
         let run = set_up(&kyiv, "--number 699");
         assert!(run.status.success(), "{run:?}");
-        assert_eq!(files(&kyiv.etc()), after);
+        assert_eq!(files(&kyiv.config_dir()), after);
 
         // Use the address and password that the test connectors expect.
-        let ours = kyiv.etc().join("ari-quorumcall.conf");
+        let ours = kyiv.config_dir().join("ari-quorumcall.conf");
         let password = after["ari-quorumcall.conf"].split_once("\npassword = ").expect("one").1;
         let text = after["ari-quorumcall.conf"].replace(password.trim(), "lab-only");
         fs::write(ours, text).expect("writable");
@@ -149,12 +149,12 @@ fn freepbx_set_up_preserves_numbers_and_files() {
         let (anna, colleague, ann) = (kyiv.phone("201"), kyiv.phone("202"), kyiv.caller("ann"));
         assert_eq!(anna.call("*15").until_over().await.code, 0);
         let call = ann.call("0441234567");
-        let rings = anna.until_rings().await;
+        let rings = anna.next_incoming_call().await;
         rings.answer();
         call.until_hears("201").await;
         // FreePBX looks up the dial string in its database.
         rings.transfer("202").await;
-        let rings = colleague.until_rings().await;
+        let rings = colleague.next_incoming_call().await;
         rings.answer();
         call.until_hears("202").await;
         call.hang_up();
@@ -163,12 +163,12 @@ fn freepbx_set_up_preserves_numbers_and_files() {
         // FreePBX phones can also call the queue. A transfer to an unassigned number returns to the
         // queue.
         let call = colleague.call("699");
-        let rings = anna.until_rings().await;
+        let rings = anna.next_incoming_call().await;
         rings.answer();
         call.until_hears("201").await;
         rings.transfer("299").await;
         rings.until_over().await;
-        let rings = anna.until_rings().await;
+        let rings = anna.next_incoming_call().await;
         rings.answer();
         call.until_hears("201").await;
         call.hang_up();

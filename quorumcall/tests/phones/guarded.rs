@@ -44,8 +44,8 @@ fn phone_in_call_is_busy_for_other_sites() {
         let _in_dnipro = centre.connect("dnipro", &dnipro);
         let (lena, marko, vira) = (lviv.phone("lena"), lviv.phone("marko"), dnipro.phone("vira"));
         let (ann, oleh) = (kyiv.caller("ann"), dnipro.caller("oleh"));
-        kyiv.until_reaches("lviv");
-        dnipro.until_reaches("lviv");
+        kyiv.until_reachable("lviv");
+        dnipro.until_reachable("lviv");
 
         // Lena is available in the backup.
         lena.call("*45").until_over().await;
@@ -61,12 +61,12 @@ fn phone_in_call_is_busy_for_other_sites() {
         centre.restore(1, &backup);
         centre.until_waiting(1);
         in_lviv.start();
-        let refused = lena.until_rings().await.until_over().await;
+        let refused = lena.next_incoming_call().await.until_over().await;
         assert!(refused.reason.contains("cause=17"), "{refused:?}");
         centre.until_not_ready("lena", "other-call");
         anns.until_hears("lena").await;
         vira.call("*45").until_over().await;
-        let viras = vira.until_rings().await;
+        let viras = vira.next_incoming_call().await;
         viras.answer();
         olehs.until_hears("vira").await;
 
@@ -79,7 +79,7 @@ fn phone_in_call_is_busy_for_other_sites() {
         let listen = ["agent", "listen", "vira", "--phone", "lena", "--site", "lviv"];
         let listen = [&listen[..], &["--reason", "coaching"]].concat();
         let lenas = lena.call("302");
-        marko.until_rings().await.answer();
+        marko.next_incoming_call().await.answer();
         lenas.until_hears("marko").await;
         centre.until_not_ready("lena", "other-call");
         centre.until_refused(&listen, "lena does not ring: it is in a call");
@@ -89,15 +89,15 @@ fn phone_in_call_is_busy_for_other_sites() {
 
         // A supervisor who is already monitoring can switch to whisper.
         centre.must(&listen);
-        let mut ear = lena.until_rings().await;
+        let mut ear = lena.next_incoming_call().await;
         while ear.is_over() {
-            ear = lena.until_rings().await; // That attempt was rejected.
+            ear = lena.next_incoming_call().await; // That attempt was rejected.
         }
         ear.answer();
         ear.until_hears("oleh+vira").await;
         centre.until_not_ready("lena", "other-call");
         centre.must(&[&listen[..], &["--whisper"]].concat());
-        lena.until_rings().await.answer();
+        lena.next_incoming_call().await.answer();
         viras.until_hears("lena+oleh").await;
     });
 }
@@ -111,11 +111,11 @@ fn busy_phone_does_not_ring_while_its_connector_is_down() {
         let (kyiv, lviv) = (Asterisk::start(kyiv), Asterisk::start(lviv.city("kyiv", 1)));
         let _in_kyiv = centre.connect("kyiv", &kyiv);
         let (lena, marko, ann) = (lviv.phone("lena"), lviv.phone("marko"), kyiv.caller("ann"));
-        kyiv.until_reaches("lviv");
+        kyiv.until_reachable("lviv");
 
         let mut at_lena = Desk::open(&centre, "lena").await;
         let lenas = lena.call("302");
-        marko.until_rings().await.answer();
+        marko.next_incoming_call().await.answer();
         lenas.until_hears("marko").await;
         let anns = ann.call("600");
         let (contact, _) = at_lena.accept().await;
@@ -127,7 +127,7 @@ fn busy_phone_does_not_ring_while_its_connector_is_down() {
         lenas.hang_up();
         at_lena.ask(Request::Ready(Ready {})).await;
         at_lena.accept().await;
-        lena.until_rings().await.answer();
+        lena.next_incoming_call().await.answer();
         anns.until_hears("lena").await;
     });
 }
@@ -142,10 +142,10 @@ fn dialling_out_cancels_ringing_for_offer_or_monitoring() {
         let vira = kyiv.phone("vira");
         anna.call("*45").until_over().await;
         let anns = ann.call("600");
-        let rings = anna.until_rings().await;
+        let rings = anna.next_incoming_call().await;
 
         let annas = anna.call("202");
-        borys.until_rings().await.answer();
+        borys.next_incoming_call().await.answer();
         annas.until_hears("borys").await;
         let ending = rings.until_over().await;
         assert!(!ending.reason.contains("cause=19"), "she has missed nothing: {ending:?}");
@@ -154,15 +154,15 @@ fn dialling_out_cancels_ringing_for_offer_or_monitoring() {
         annas.until_hears("borys").await;
 
         annas.hang_up();
-        anna.until_rings().await.answer();
+        anna.next_incoming_call().await.answer();
         anns.until_hears("anna").await;
         // The cluster is notified slightly later.
         centre.until_stage(&centre.contact(), "connected");
 
         centre.must(&["agent", "listen", "anna", "--phone", "vira", "--reason", "coaching"]);
-        let ear = vira.until_rings().await;
+        let ear = vira.next_incoming_call().await;
         let viras = vira.call("202");
-        borys.until_rings().await.answer();
+        borys.next_incoming_call().await.answer();
         viras.until_hears("borys").await;
         ear.until_over().await;
         viras.until_hears("borys").await;

@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use client::Client;
-use phone_lab::{Asterisk, Call, Config, Dial, Phone, Reaction, network, with_asterisk};
+use phone_lab::{Asterisk, AutoResponse, Call, Config, Dial, Phone, network, with_asterisk};
 use serde_json::Value;
 use tokio::task::JoinSet;
 use tokio::time::{interval, sleep};
@@ -187,14 +187,14 @@ async fn pass_on(
     boryss.hold().await;
     customer.until_hears("music").await;
     let asks = borys.call("204");
-    let asked = maria.until_rings().await;
+    let asked = maria.next_incoming_call().await;
     asked.answer();
     asks.until_hears("maria").await;
     boryss.transfer_to(&asks).await;
     assert_eq!(boryss.until_transferred().await, 200);
     asked.until_over().await;
     boryss.until_over().await;
-    let marias = maria.until_rings().await;
+    let marias = maria.next_incoming_call().await;
     marias.answer();
     customer.until_hears("maria").await;
     wrap_up(borys, "*481").await;
@@ -254,12 +254,12 @@ fn island_serves_callers_and_reports_count_each_once() {
         vira.call("*45").until_over().await;
         centre.until_ready("vira");
         let talks = ann.dial(Dial::to("600").from(ANN));
-        let viras = vira.until_rings().await;
+        let viras = vira.next_incoming_call().await;
         viras.answer();
         talks.until_hears("vira").await;
         let waits = oleh.dial(Dial::to("601").from(OLEH));
         waits.until_hears("music").await;
-        anna.react(Reaction::Answer);
+        anna.react(AutoResponse::Answer);
         anna.call("*45").until_over().await;
         let (floor, customers) = (Arc::new(Floor::default()), Arc::new(kyiv.caller("customers")));
         let customers = tokio::spawn(let_them_call(customers, floor.clone()));
@@ -273,7 +273,7 @@ fn island_serves_callers_and_reports_count_each_once() {
         assert!(took < SERVED_WITHIN + (usual.answered - usual.called), "{first:?}");
         // Borys logs in on the island and gets a caller who was waiting before the partition.
         borys.call("*45").until_over().await;
-        let boryss = borys.until_rings().await;
+        let boryss = borys.next_incoming_call().await;
         boryss.answer();
         waits.until_hears("borys").await;
         let oleh_waited = waits.began().elapsed();
@@ -284,7 +284,7 @@ fn island_serves_callers_and_reports_count_each_once() {
         // The quorum side serves its own callers, and none from Kyiv.
         assert_eq!(lena.call("*45").until_over().await.code, 0);
         let ivans = ivan.dial(Dial::to("601").from(IVAN));
-        let lenas = lena.until_rings().await;
+        let lenas = lena.next_incoming_call().await;
         lenas.answer();
         ivans.until_hears("lena").await;
 

@@ -29,7 +29,7 @@ fn start_sites(centre: &Centre) -> ([Asterisk; 2], [Connector; 2]) {
     let kyiv = Asterisk::start(kyiv.city("lviv", 2));
     let lviv = Asterisk::start(lviv.city("kyiv", 1));
     let connectors = [centre.connect("kyiv", &kyiv), centre.connect_lviv(&lviv)];
-    kyiv.until_reaches("lviv");
+    kyiv.until_reachable("lviv");
     ([kyiv, lviv], connectors)
 }
 
@@ -76,7 +76,7 @@ fn cross_site_conversation_survives_an_island_if_the_trunk_works() {
         call.hang_up();
         let talked = answered.elapsed();
         assert_eq!(centre.until_closed(&contact), ("handled".into(), "lena".into()));
-        lena.until_rings().await.answer();
+        lena.next_incoming_call().await.answer();
         second.until_hears("lena").await;
         let report = centre.report();
         let [record] = &report[..] else { panic!("{report:?}") };
@@ -106,7 +106,7 @@ fn caller_keeps_their_place_if_the_trunk_fails_with_the_partition() {
         network::cut(kyiv.sip().ip(), lviv.sip().ip());
         call.until_hears("music").await;
         log_in(&borys).await;
-        let boryss = borys.until_rings().await;
+        let boryss = borys.next_incoming_call().await;
         boryss.answer();
         boryss.until_hears("ann").await;
         later.hang_up();
@@ -141,7 +141,7 @@ fn drill_sees_the_real_times_of_calls_in_the_gap_before_the_island() {
         first.hang_up();
         let talked = answered.elapsed();
         let second = oleh.dial(Dial::to("600").from("+380441110002"));
-        borys.until_rings().await.answer();
+        borys.next_incoming_call().await.answer();
         second.until_hears("borys").await;
         let waited = second.began().elapsed();
         let (operator, show) = (centre.operator(), ["drill", "show", "1"]);

@@ -57,7 +57,7 @@ fn agent_on_another_call_gets_no_offers() {
         centre.until_ready("anna");
 
         let private = anna.call("202");
-        let rings = borys.until_rings().await;
+        let rings = borys.next_incoming_call().await;
         rings.answer();
         private.until_hears("borys").await;
         centre.until_not_ready("anna", "other-call");
@@ -66,7 +66,7 @@ fn agent_on_another_call_gets_no_offers() {
         assert_eq!(anna.called(), 0);
 
         private.hang_up();
-        let rings = anna.until_rings().await;
+        let rings = anna.next_incoming_call().await;
         rings.answer();
         call.until_hears("anna").await;
         call.hang_up();
@@ -84,7 +84,7 @@ fn going_ready_during_another_call_yields_no_offers() {
 
         // The call starts before she logs in.
         let private = anna.call("202");
-        let rings = borys.until_rings().await;
+        let rings = borys.next_incoming_call().await;
         rings.answer();
         private.until_hears("borys").await;
         connector.until_logs("the cluster knows of another call agent=\"anna\" in_use=true");
@@ -100,7 +100,7 @@ fn going_ready_during_another_call_yields_no_offers() {
         private.hang_up();
         rings.until_over().await;
         at_anna.accept().await;
-        let annas = anna.until_rings().await;
+        let annas = anna.next_incoming_call().await;
         annas.answer();
         call.until_hears("anna").await;
         call.hang_up();

@@ -116,8 +116,8 @@ impl Run {
     fn begin(name: &str, size: Size) -> Self {
         let centre = Centre::with_three_nodes(name, &roster(size.agents));
         let asterisks = [0, 1].map(|city| Asterisk::start(telephones(city, size.agents)));
-        asterisks[0].until_reaches(CITIES[1]);
-        asterisks[1].until_reaches(CITIES[0]);
+        asterisks[0].until_reachable(CITIES[1]);
+        asterisks[1].until_reachable(CITIES[0]);
         let connectors =
             [0, 1].map(|city: usize| centre.connect_with(CITIES[city], &asterisks[city], WAITING));
 

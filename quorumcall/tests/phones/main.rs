@@ -55,7 +55,7 @@ fn kyiv() -> Config {
 /// Calls 600 and has `agent` answer. Returns the caller's and the agent's legs.
 async fn talk(caller: &Phone, agent: &Phone, voice: &str) -> (Call, Call) {
     let call = caller.call("600");
-    let rings = agent.until_rings().await;
+    let rings = agent.next_incoming_call().await;
     rings.answer();
     call.until_hears(voice).await;
     (call, rings)
@@ -72,7 +72,7 @@ fn caller_hears_music_until_agent_answers() {
         let call = caller.call("600");
         call.until_hears("music").await;
         anna.call("*45").until_over().await;
-        let rings = anna.until_rings().await;
+        let rings = anna.next_incoming_call().await;
         rings.answer();
         call.until_hears("anna").await;
         rings.until_hears("ann").await;
@@ -91,7 +91,7 @@ fn caller_hears_music_until_agent_answers() {
         centre.until_ready("borys");
         rings.transfer("601").await;
         assert_eq!(rings.until_transferred().await, 200);
-        let rings = borys.until_rings().await;
+        let rings = borys.next_incoming_call().await;
         rings.answer();
         call.until_hears("borys").await;
         let contact = centre.contact();
@@ -117,7 +117,7 @@ fn unanswered_or_offline_phone_gets_no_further_calls() {
 
         // The caller keeps their queue position and gets another agent.
         vira.call("*45").until_over().await;
-        let rings = vira.until_rings().await;
+        let rings = vira.next_incoming_call().await;
         rings.answer();
         call.until_hears("vira").await;
         call.hang_up();
@@ -135,7 +135,7 @@ fn calls_continue_while_connector_and_cluster_are_down() {
         anna.call("*45").until_over().await;
         centre.until_ready("anna");
         let talk = ann.call("600");
-        let rings = anna.until_rings().await;
+        let rings = anna.next_incoming_call().await;
         rings.answer();
         talk.until_hears("anna").await;
 
@@ -156,7 +156,7 @@ fn calls_continue_while_connector_and_cluster_are_down() {
         talk.until_hears("anna").await;
         talk.hang_up();
         rings.until_over().await;
-        let rings = anna.until_rings().await;
+        let rings = anna.next_incoming_call().await;
         rings.answer();
         waits.until_hears("anna").await;
 

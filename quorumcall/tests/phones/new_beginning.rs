@@ -32,7 +32,7 @@ fn connector_survives_recovery_and_restore_without_restart() {
         borys.call("*45").until_over().await;
         centre.until_ready("borys");
         let lenas = lena.call("601");
-        let boryss = borys.until_rings().await;
+        let boryss = borys.next_incoming_call().await;
         boryss.answer();
         lenas.until_hears("borys").await;
         anns.until_hears("anna").await;
@@ -107,8 +107,8 @@ fn cross_site_calls_survive_restore_and_keep_phones_busy() {
         let (lena, olha) = (lviv.phone("lena"), lviv.phone("olha"));
         let (ann, nina) = (kyiv.caller("ann"), kyiv.caller("nina"));
         let (oleh, taras) = (lviv.caller("oleh"), lviv.caller("taras"));
-        kyiv.until_reaches("lviv");
-        lviv.until_reaches("kyiv");
+        kyiv.until_reachable("lviv");
+        lviv.until_reachable("kyiv");
 
         // Both agents are available in the backup.
         for (phone, agent) in [(&lena, "lena"), (&borys, "borys")] {
@@ -118,11 +118,11 @@ fn cross_site_calls_survive_restore_and_keep_phones_busy() {
         let backup = centre.save_backup();
         // Each agent talks with a caller at the other site, where a second caller waits.
         let anns = ann.call("600");
-        let lenas = lena.until_rings().await;
+        let lenas = lena.next_incoming_call().await;
         lenas.answer();
         anns.until_hears("lena").await;
         let olehs = oleh.call("601");
-        let boryss = borys.until_rings().await;
+        let boryss = borys.next_incoming_call().await;
         boryss.answer();
         olehs.until_hears("borys").await;
         let (ninas, tarass) = (nina.call("600"), taras.call("601"));
@@ -137,7 +137,7 @@ fn cross_site_calls_survive_restore_and_keep_phones_busy() {
         // Newly logged-in agents serve the callers who waited throughout.
         for (phone, waits, voice) in [(&vira, &ninas, "vira"), (&olha, &tarass, "olha")] {
             phone.call("*45").until_over().await;
-            phone.until_rings().await.answer();
+            phone.next_incoming_call().await.answer();
             waits.until_hears(voice).await;
         }
         for (customer, agent, voice) in [(&anns, &lenas, "lena"), (&olehs, &boryss, "borys")] {
@@ -153,7 +153,7 @@ fn cross_site_calls_survive_restore_and_keep_phones_busy() {
         {
             centre.until_ready(voice);
             let call = caller.call(number);
-            let rings = phone.until_rings().await;
+            let rings = phone.next_incoming_call().await;
             rings.answer();
             call.until_hears(voice).await;
             call.hang_up();

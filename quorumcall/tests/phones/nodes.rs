@@ -23,7 +23,7 @@ fn connector_fails_over_to_discovered_nodes() {
         centre.until_ready("anna");
         centre.kill(1);
         let call = ann.call("600");
-        let rings = anna.until_rings().await;
+        let rings = anna.next_incoming_call().await;
         rings.answer();
         call.until_hears("anna").await;
         call.hang_up();

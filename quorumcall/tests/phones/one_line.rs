@@ -41,7 +41,7 @@ fn agent_gets_next_caller_after_orphaned_call_ends() {
 
         call.hang_up();
         annas.until_over().await;
-        anna.until_rings().await.answer();
+        anna.next_incoming_call().await.answer();
         next.until_hears("anna").await;
         next.hang_up();
         anna.until_over().await;
@@ -87,7 +87,7 @@ fn agent_talking_through_long_partition_gets_next_caller() {
 
         call.hang_up();
         annas.until_over().await;
-        anna.until_rings().await.answer();
+        anna.next_incoming_call().await.answer();
         next.until_hears("anna").await;
         next.hang_up();
         anna.until_over().await;
@@ -109,7 +109,7 @@ fn scheduled_callback_waits_for_customer_and_dials_once() {
         let mut at_anna = Desk::open(&centre, "anna").await;
         let call = ann.dial(Dial::to("600").from("+380441234567"));
         let (contact, token) = at_anna.accept().await;
-        let annas = anna.until_rings().await;
+        let annas = anna.next_incoming_call().await;
         annas.answer();
         call.until_hears("anna").await;
         at_anna.until(Stage::Connected).await;
@@ -136,7 +136,7 @@ fn scheduled_callback_waits_for_customer_and_dials_once() {
         call.until_hears("music").await;
         centre.until_ready("anna");
         borys.call("*45").until_over().await;
-        let boryss = borys.until_rings().await;
+        let boryss = borys.next_incoming_call().await;
         boryss.answer();
         call.until_hears("borys").await;
         assert_eq!((ann.called(), anna.called(), vira.called()), (0, 1, 0));
@@ -145,9 +145,9 @@ fn scheduled_callback_waits_for_customer_and_dials_once() {
         call.hang_up();
         boryss.until_over().await;
         at_anna.accept().await;
-        let annas = anna.until_rings().await;
+        let annas = anna.next_incoming_call().await;
         annas.answer();
-        let back = ann.until_rings().await;
+        let back = ann.next_incoming_call().await;
         back.answer();
         back.until_hears("anna").await;
         back.hang_up();
@@ -176,7 +176,7 @@ fn no_callback_during_survey_or_ivr_menu() {
         let mut at_anna = Desk::open(&centre, "anna").await;
         let call = ann.dial(Dial::to("600").from(NUMBER));
         let (contact, token) = at_anna.accept().await;
-        let annas = anna.until_rings().await;
+        let annas = anna.next_incoming_call().await;
         annas.answer();
         call.until_hears("anna").await;
         at_anna.until(Stage::Connected).await;
@@ -208,16 +208,16 @@ fn no_callback_during_survey_or_ivr_menu() {
         menu.until_hears("music").await;
         assert_eq!((ann.called(), vira.called()), (0, 0));
         call.hang_up();
-        let viras = vira.until_rings().await;
+        let viras = vira.next_incoming_call().await;
         viras.answer();
         viras.until_over().await;
         centre.until_offer_ended("promised", "vira", "withdrawn");
         assert_eq!(ann.called(), 0);
 
         menu.hang_up();
-        let viras = vira.until_rings().await;
+        let viras = vira.next_incoming_call().await;
         viras.answer();
-        let back = ann.until_rings().await;
+        let back = ann.next_incoming_call().await;
         back.answer();
         back.until_hears("vira").await;
         back.hang_up();
@@ -256,7 +256,7 @@ fn busy_customers_and_phones_are_not_rung() {
         let call = ann.dial(Dial::to("600").from(NUMBER));
         centre.until_waiting(2);
         anna.call("*45").until_over().await;
-        let annas = anna.until_rings().await;
+        let annas = anna.next_incoming_call().await;
         annas.answer();
         call.until_hears("anna").await;
         vira.call("*45").until_over().await;
@@ -266,7 +266,7 @@ fn busy_customers_and_phones_are_not_rung() {
 
         // A supervisor monitors from Vira's phone, so Oleh waits until Vira is available.
         centre.must(&["agent", "listen", "anna", "--phone", "vira", "--reason", "coaching"]);
-        let ear = vira.until_rings().await;
+        let ear = vira.next_incoming_call().await;
         ear.answer();
         ear.until_hears("ann+anna").await;
         centre.until_not_ready("vira", "other-call");
@@ -274,7 +274,7 @@ fn busy_customers_and_phones_are_not_rung() {
         next.until_hears("music").await;
         assert_eq!((ann.called(), vira.called()), (0, 1));
         ear.hang_up();
-        let viras = vira.until_rings().await;
+        let viras = vira.next_incoming_call().await;
         viras.answer();
         next.until_hears("vira").await;
 
@@ -293,15 +293,15 @@ fn busy_customers_and_phones_are_not_rung() {
         call.hang_up();
         annas.until_over().await;
         at_olha.accept().await;
-        let olhas = anna.until_rings().await;
+        let olhas = anna.next_incoming_call().await;
         olhas.answer();
         next.until_hears("anna").await;
         assert_eq!(ann.called(), 0);
         next.hang_up();
         olhas.until_over().await;
-        let annas = anna.until_rings().await;
+        let annas = anna.next_incoming_call().await;
         annas.answer();
-        let back = ann.until_rings().await;
+        let back = ann.next_incoming_call().await;
         back.answer();
         back.until_hears("anna").await;
         back.hang_up();

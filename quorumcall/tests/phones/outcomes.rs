@@ -36,7 +36,7 @@ fn caller_gets_announcement_survey_and_fallback_without_connector() {
         centre.until_attribute(&contact, "digits", "123456");
 
         anna.call("*45").until_over().await;
-        let rings = anna.until_rings().await;
+        let rings = anna.next_incoming_call().await;
         rings.answer();
         call.until_hears("anna").await;
         rings.hang_up();
@@ -75,14 +75,14 @@ fn agent_transfers_caller_to_external_number() {
         anna.call("*45").until_over().await;
         centre.until_ready("anna");
         let call = ann.call("600");
-        let rings = anna.until_rings().await;
+        let rings = anna.next_incoming_call().await;
         rings.answer();
         call.until_hears("anna").await;
         let contact = centre.contact();
 
         rings.transfer("0441112233").await;
         assert_eq!(rings.until_transferred().await, 200);
-        let rings = taxi.until_rings().await;
+        let rings = taxi.next_incoming_call().await;
         rings.answer();
         call.until_hears("taxi").await;
         assert_eq!(centre.until_closed(&contact), ("passed-out".into(), "anna".into()));
@@ -91,20 +91,20 @@ fn agent_transfers_caller_to_external_number() {
 
         // Attended transfer: her consultation call ends, and the caller's call follows.
         let call = ann.call("600");
-        let annas = anna.until_rings().await;
+        let annas = anna.next_incoming_call().await;
         annas.answer();
         call.until_hears("anna").await;
         let contact = centre.contact();
         annas.hold().await;
         call.until_hears("music").await;
         let asks = anna.call("0441112233");
-        let asked = taxi.until_rings().await;
+        let asked = taxi.next_incoming_call().await;
         asked.answer();
         asks.until_hears("taxi").await;
         annas.transfer_to(&asks).await;
         assert_eq!(annas.until_transferred().await, 200);
         asked.until_over().await;
-        let rings = taxi.until_rings().await;
+        let rings = taxi.next_incoming_call().await;
         rings.answer();
         call.until_hears("taxi").await;
         assert_eq!(centre.until_closed(&contact), ("passed-out".into(), "anna".into()));
@@ -137,9 +137,9 @@ fn unreachable_customer_is_retried_as_configured() {
         let contact = centre.contact();
         anna.call("*45").until_over().await;
         for _ in 0..2 {
-            let rings = anna.until_rings().await;
+            let rings = anna.next_incoming_call().await;
             rings.answer();
-            ann.until_rings().await.refuse(486);
+            ann.next_incoming_call().await.refuse(486);
             rings.until_over().await;
         }
         assert_eq!(centre.until_closed(&contact), ("unreached".into(), String::new()));
@@ -158,7 +158,7 @@ fn transfer_to_unassigned_number_requeues_caller() {
         let mut at_anna = Desk::open(&centre, "anna").await;
         let call = ann.call("600");
         let (contact, token) = at_anna.accept().await;
-        let annas = anna.until_rings().await;
+        let annas = anna.next_incoming_call().await;
         call.until_hears("anna").await;
         at_anna.until(Stage::Connected).await;
         let transfer = work::Transfer { contact: contact.clone(), token, to: bank() };
@@ -166,7 +166,7 @@ fn transfer_to_unassigned_number_requeues_caller() {
         annas.until_over().await;
         assert_eq!(centre.until_closed(&contact), ("passed-out".into(), "anna".into()));
         assert_eq!(at_anna.accept().await.0, format!("{contact}.v2"));
-        let annas = anna.until_rings().await;
+        let annas = anna.next_incoming_call().await;
         call.until_hears("anna").await;
         call.hang_up();
         annas.until_over().await;

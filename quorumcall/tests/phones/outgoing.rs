@@ -29,12 +29,12 @@ fn outbound_call_supports_conference_and_external_transfer() {
         let number = "0441234567".to_owned();
         let call = Call { contact: contact.clone(), queue, number, ..Call::default() };
         at_anna.ask(Request::Call(call)).await;
-        let annas = anna.until_rings().await;
+        let annas = anna.next_incoming_call().await;
         // The call survives a connector restart.
         connector.kill();
         connector.start();
         annas.answer();
-        let anns = ann.until_rings().await;
+        let anns = ann.next_incoming_call().await;
         anns.answer();
         anns.until_hears("anna").await;
         annas.until_hears("ann").await;
@@ -54,7 +54,7 @@ fn outbound_call_supports_conference_and_external_transfer() {
         let ask = work::Consult { contact: contact.clone(), token, consult: asked, to };
         at_anna.work(Command::Consult(ask)).await;
         at_borys.accept().await;
-        let boryss = borys.until_rings().await;
+        let boryss = borys.next_incoming_call().await;
         boryss.answer();
         annas.until_hears("borys").await;
         anns.until_hears("music").await;
@@ -77,7 +77,7 @@ fn outbound_call_supports_conference_and_external_transfer() {
         let transfer = work::Transfer { contact: contact.clone(), token, to };
         at_borys.work(Command::Transfer(transfer)).await;
         boryss.until_over().await;
-        let outside = ann.until_rings().await;
+        let outside = ann.next_incoming_call().await;
         outside.answer();
         outside.until_hears("ann").await;
         assert_eq!(centre.until_closed(&contact), ("passed-out".into(), "borys".into()));
@@ -133,7 +133,7 @@ fn feature_code_call_gets_disposition_and_playable_recording() {
         centre.until_ready("anna");
 
         let annas = anna.call("*490441234567");
-        let anns = ann.until_rings().await;
+        let anns = ann.next_incoming_call().await;
         assert_eq!(anna.called(), 0, "it is in the call already");
         anns.answer();
         annas.until_hears("ann").await;
@@ -158,7 +158,7 @@ fn feature_code_call_gets_disposition_and_playable_recording() {
         // The recording plays once.
         let play = ["recording", "play", &contact, "--phone", "vira", "--reason", "coaching"];
         centre.must(&play);
-        let ear = vira.until_rings().await;
+        let ear = vira.next_incoming_call().await;
         ear.answer();
         ear.until_hears("ann+anna").await;
         ear.until_over().await;

@@ -28,7 +28,7 @@ fn external_consultation_ends_in_transfer_or_conference() {
         for (consult, in_conference) in [("first", false), ("second", true)] {
             let call = ann.call("600");
             let (contact, token) = at_anna.accept().await;
-            let annas = anna.until_rings().await;
+            let annas = anna.next_incoming_call().await;
             annas.answer();
             call.until_hears("anna").await;
             at_anna.until(Stage::Connected).await;
@@ -36,7 +36,7 @@ fn external_consultation_ends_in_transfer_or_conference() {
             let (asked, to) = (consult.to_owned(), bank());
             let ask = work::Consult { contact: contact.clone(), token, consult: asked.clone(), to };
             at_anna.work(Command::Consult(ask)).await;
-            let banks = bank_phone.until_rings().await;
+            let banks = bank_phone.next_incoming_call().await;
             banks.answer();
             annas.until_hears("bank").await;
             call.until_hears("music").await;

@@ -22,12 +22,12 @@ fn caller_follows_phone_transfers_and_survives_dead_phone() {
         // Vira is logged out. She calls a queue for Borys and transfers him to the agent who
         // answers.
         let call = borys.call("203");
-        let viras = vira.until_rings().await;
+        let viras = vira.next_incoming_call().await;
         viras.answer();
         call.until_hears("vira").await;
         viras.hold().await;
         let asks = vira.call("600");
-        let annas = anna.until_rings().await;
+        let annas = anna.next_incoming_call().await;
         annas.answer();
         asks.until_hears("anna").await;
         viras.transfer_to(&asks).await;
@@ -42,11 +42,11 @@ fn caller_follows_phone_transfers_and_survives_dead_phone() {
 
         // This time she blind-transfers the answering agent to him.
         let asks = vira.call("600");
-        let annas = anna.until_rings().await;
+        let annas = anna.next_incoming_call().await;
         annas.answer();
         asks.until_hears("anna").await;
         assert_eq!(asks.transfer("202").await, 202);
-        let boryss = borys.until_rings().await;
+        let boryss = borys.next_incoming_call().await;
         boryss.answer();
         annas.until_hears("borys").await;
         boryss.until_hears("anna").await;
@@ -57,7 +57,7 @@ fn caller_follows_phone_transfers_and_survives_dead_phone() {
         borys.call("*45").until_over().await;
         centre.until_all_ready(2);
         let call = ann.call("600");
-        let annas = anna.until_rings().await;
+        let annas = anna.next_incoming_call().await;
         annas.answer();
         call.until_hears("anna").await;
 
@@ -65,14 +65,14 @@ fn caller_follows_phone_transfers_and_survives_dead_phone() {
         annas.hold().await;
         call.until_hears("music").await;
         let asks = anna.call("202");
-        let asked = borys.until_rings().await;
+        let asked = borys.next_incoming_call().await;
         asked.answer();
         asks.until_hears("borys").await;
         annas.transfer_to(&asks).await;
         assert_eq!(annas.until_transferred().await, 200);
         asked.until_over().await;
         annas.until_over().await;
-        let boryss = borys.until_rings().await;
+        let boryss = borys.next_incoming_call().await;
         boryss.answer();
         call.until_hears("borys").await;
 
@@ -80,14 +80,14 @@ fn caller_follows_phone_transfers_and_survives_dead_phone() {
         boryss.hold().await;
         call.until_hears("music").await;
         let asks = borys.call("600");
-        let asked = anna.until_rings().await;
+        let asked = anna.next_incoming_call().await;
         asked.answer();
         asks.until_hears("anna").await;
         boryss.transfer_to(&asks).await;
         assert_eq!(boryss.until_transferred().await, 200);
         asked.until_over().await;
         boryss.until_over().await;
-        let annas = anna.until_rings().await;
+        let annas = anna.next_incoming_call().await;
         annas.answer();
         call.until_hears("anna").await;
 
@@ -95,7 +95,7 @@ fn caller_follows_phone_transfers_and_survives_dead_phone() {
         vira.call("*45").until_over().await;
         centre.until_ready("vira");
         anna.switch_off();
-        let viras = vira.until_rings().await;
+        let viras = vira.next_incoming_call().await;
         viras.answer();
         call.until_hears("vira").await;
 
@@ -110,7 +110,7 @@ fn caller_follows_phone_transfers_and_survives_dead_phone() {
         viras.transfer("borys").await;
         assert_eq!(viras.until_transferred().await, 200);
         viras.until_over().await;
-        let boryss = borys.until_rings().await;
+        let boryss = borys.next_incoming_call().await;
         boryss.answer();
         call.until_hears("borys").await;
 
@@ -121,7 +121,7 @@ fn caller_follows_phone_transfers_and_survives_dead_phone() {
         for to in ["vira", "nobody"] {
             talks.transfer(to).await;
             talks.hang_up();
-            talks = vira.until_rings().await;
+            talks = vira.next_incoming_call().await;
             talks.answer();
             call.until_hears("vira").await;
         }
@@ -132,7 +132,7 @@ fn caller_follows_phone_transfers_and_survives_dead_phone() {
         talks.hold().await;
         call.until_hears("music").await;
         let asks = vira.call("202");
-        let asked = borys.until_rings().await;
+        let asked = borys.next_incoming_call().await;
         asked.answer();
         asks.until_hears("borys").await;
         assert_eq!(asks.transfer_to(&talks).await, 202);
@@ -145,7 +145,7 @@ fn caller_follows_phone_transfers_and_survives_dead_phone() {
         until_joins(&asked);
         asked.hang_up();
         talks.until_over().await;
-        let boryss = borys.until_rings().await;
+        let boryss = borys.next_incoming_call().await;
         boryss.answer();
         call.until_hears("borys").await;
 
@@ -158,7 +158,7 @@ fn caller_follows_phone_transfers_and_survives_dead_phone() {
         boryss.hold().await;
         call.until_hears("music").await;
         let asks = borys.call("201");
-        let asked = anna.until_rings().await;
+        let asked = anna.next_incoming_call().await;
         asked.answer();
         asks.until_hears("anna").await;
         assert_eq!(asks.transfer_to(&boryss).await, 202);
@@ -166,7 +166,7 @@ fn caller_follows_phone_transfers_and_survives_dead_phone() {
         connector.kill();
         boryss.until_over().await;
         connector.start();
-        let viras = vira.until_rings().await;
+        let viras = vira.next_incoming_call().await;
         viras.answer();
         call.until_hears("vira").await;
 

@@ -23,7 +23,7 @@ fn connector_reports_wrong_password_and_recovers() {
         let call = ann.call("600");
         connector.until_logs("Asterisk refuses the connector");
         kyiv.change("ari.conf", NEW, OLD, "res_ari.so");
-        let rings = anna.until_rings().await;
+        let rings = anna.next_incoming_call().await;
         rings.answer();
         call.until_hears("anna").await;
         call.hang_up();

@@ -54,7 +54,7 @@ impl Talk {
         let (anna, ann) = (kyiv.phone("anna"), kyiv.caller("ann"));
         anna.call("*45").until_over().await;
         let anns = ann.call("600");
-        let annas = anna.until_rings().await;
+        let annas = anna.next_incoming_call().await;
         annas.answer();
         let talk = Self { _phones: [anna, ann], anns, annas, connector, kyiv, centre };
         talk.both_speak().await;
@@ -78,7 +78,7 @@ impl Talk {
     /// Sends rapid DTMF from Anna and waits for the confirmation beep. The beep must not leave Ann
     /// with a stuck tone.
     async fn press(&self, keys: &str) {
-        self.annas.tap(keys);
+        self.annas.send_short_dtmf(keys);
         self.annas.until_hears("beep").await;
     }
 

@@ -1,7 +1,7 @@
 //! Calls rejected by phones and trunks: which party is blamed, and that the caller keeps their
 //! queue position.
 
-use phone_lab::{Asterisk, Config, Dial, Reaction, with_asterisk};
+use phone_lab::{Asterisk, AutoResponse, Config, Dial, with_asterisk};
 use proto::api::v1::desktop_event::Stage;
 use proto::api::v1::desktop_request::{Call, NotReady, Ready, Request};
 use proto::stored::v1::work_command::{self as work, Command};
@@ -53,7 +53,7 @@ fn rejecting_phone_is_blamed_but_full_trunk_is_not() {
         let [anna, borys, vira, dora, ira, egor] = AT_KYIV.map(|name| kyiv.phone(name));
         let [lena, marko, ihor, olha] = AT_LVIV.map(|name| lviv.phone(name));
         let (ann, oleh, ivan) = (kyiv.caller("ann"), kyiv.caller("oleh"), lviv.caller("ivan"));
-        kyiv.until_reaches("lviv");
+        kyiv.until_reachable("lviv");
 
         let call = ann.call("600");
         call.until_hears("music").await;
@@ -69,7 +69,7 @@ fn rejecting_phone_is_blamed_but_full_trunk_is_not() {
             (&marko, "marko", 503, false),
             (&ihor, "ihor", 302, false),
         ] {
-            phone.react(Reaction::Refuse(code));
+            phone.react(AutoResponse::Reject(code));
             phone.call("*45").until_over().await;
             if declines {
                 centre.until_offer_ended(&contact, agent, "declined");
@@ -86,7 +86,7 @@ fn rejecting_phone_is_blamed_but_full_trunk_is_not() {
         centre.until_waiting(2);
         olha.call("*45").until_over().await;
         for (waits, who) in [(&call, "ann"), (&later, "oleh")] {
-            let rings = olha.until_rings().await;
+            let rings = olha.next_incoming_call().await;
             rings.answer();
             waits.until_hears("olha").await;
             rings.until_hears(who).await;
@@ -103,12 +103,12 @@ fn rejecting_phone_is_blamed_but_full_trunk_is_not() {
         assert_eq!(olha.called(), 2);
         // Local callers still reach her, and the Kyiv caller gets an agent in Kyiv.
         let near = ivan.call("600");
-        let olhas = olha.until_rings().await;
+        let olhas = olha.next_incoming_call().await;
         olhas.answer();
         near.until_hears("olha").await;
-        anna.react(Reaction::Ring);
+        anna.react(AutoResponse::Ring);
         anna.call("*45").until_over().await;
-        let annas = anna.until_rings().await;
+        let annas = anna.next_incoming_call().await;
         annas.answer();
         call.until_hears("anna").await;
         for (call, rings) in [(near, olhas), (call, annas)] {
@@ -127,7 +127,7 @@ fn full_outbound_trunk_blames_no_agent_and_loses_no_customer() {
         let _connector = centre.connect("kyiv", &kyiv);
         // All external calls go to this phone.
         let provider = kyiv.caller("provider");
-        provider.react(Reaction::Refuse(503));
+        provider.react(AutoResponse::Reject(503));
         let (ann, oleh, anna) = (kyiv.caller("ann"), kyiv.caller("oleh"), kyiv.phone("anna"));
         let mut at_anna = Desk::open(&centre, "anna").await;
         let unreached = ("unreached".to_owned(), "anna".to_owned());
@@ -136,13 +136,13 @@ fn full_outbound_trunk_blames_no_agent_and_loses_no_customer() {
         let (contact, queue) = ("to-ann".to_owned(), "support".to_owned());
         let number = "0441234567".to_owned();
         at_anna.ask(Request::Call(Call { contact, queue, number, ..Call::default() })).await;
-        anna.until_rings().await.until_over().await;
+        anna.next_incoming_call().await.until_over().await;
         assert_eq!(centre.until_closed("to-ann"), unreached);
 
         // She consults an external number and keeps her customer.
         let call = ann.call("600");
         let (contact, token) = at_anna.accept().await;
-        let annas = anna.until_rings().await;
+        let annas = anna.next_incoming_call().await;
         annas.answer();
         call.until_hears("anna").await;
         at_anna.until(Stage::Connected).await;
@@ -162,7 +162,7 @@ fn full_outbound_trunk_blames_no_agent_and_loses_no_customer() {
         call.hang_up();
         annas.until_over().await;
         assert_eq!(at_anna.accept().await.0, contact);
-        let annas = anna.until_rings().await;
+        let annas = anna.next_incoming_call().await;
         annas.answer();
         next.until_hears("anna").await;
         next.hang_up();
@@ -178,7 +178,7 @@ fn full_outbound_trunk_blames_no_agent_and_loses_no_customer() {
         call.until_over().await;
         at_anna.ask(Request::Ready(Ready {})).await;
         let (contact, _) = at_anna.accept().await;
-        anna.until_rings().await.until_over().await;
+        anna.next_incoming_call().await.until_over().await;
         centre.until_stage(&contact, "scheduled");
         centre.until_ready("anna");
         assert_eq!(provider.called(), 4);

@@ -42,7 +42,7 @@ impl Story {
         self.annas.hold().await;
         self.anns.until_hears("music").await;
         let asks = self.anna.call("202");
-        let asked = self.borys.until_rings().await;
+        let asked = self.borys.next_incoming_call().await;
         asked.answer();
         asks.until_hears("borys").await;
         assert_eq!(asks.transfer_to(&self.annas).await, 202);
@@ -54,7 +54,7 @@ impl Story {
     }
 
     async fn until_borys_has_her(&self) {
-        let boryss = self.borys.until_rings().await;
+        let boryss = self.borys.next_incoming_call().await;
         boryss.answer();
         self.anns.until_hears("borys").await;
         assert_eq!(self.vira.called(), 0);
@@ -89,7 +89,7 @@ fn ended_call_is_not_transferred_to_stale_consult_target() {
         story.annas.hold().await;
         story.anns.until_hears("music").await;
         let asks = story.anna.call("202");
-        let asked = story.borys.until_rings().await;
+        let asked = story.borys.next_incoming_call().await;
         asked.answer();
         asks.until_hears("borys").await;
         // The consultation ends while the connector is down, and the call ends during the next

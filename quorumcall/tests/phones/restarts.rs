@@ -22,7 +22,7 @@ fn hang_ups_during_outage_are_reconciled() {
         gives_up.hang_up();
         centre.until_waiting(1);
         anna.call("*45").until_over().await;
-        let annas = anna.until_rings().await;
+        let annas = anna.next_incoming_call().await;
         annas.answer();
         olehs.until_hears("anna").await;
         annas.until_hears("oleh").await;
@@ -65,7 +65,7 @@ fn hang_ups_during_outage_are_reconciled() {
         kyiv.signal("CONT");
         centre.until_stage(&contact, "queued");
         anna.call("*45").until_over().await;
-        let annas = anna.until_rings().await;
+        let annas = anna.next_incoming_call().await;
         annas.answer();
         anns.until_hears("anna").await;
         anns.hang_up();

@@ -1,6 +1,6 @@
 //! Caller actions, agent actions and failures while an agent's phone rings.
 
-use phone_lab::{Asterisk, Call, Dial, Phone, Reaction, with_asterisk};
+use phone_lab::{Asterisk, AutoResponse, Call, Dial, Phone, with_asterisk};
 
 use crate::centre::{Centre, Connector};
 use crate::desk::Desk;
@@ -40,7 +40,7 @@ fn phone_rings_while_caller_waits_and_survives_connector_restart() {
 
         // The phone shows the queue and caller, and no missed call if the caller abandons.
         let call = ann.call("600");
-        let rings = anna.until_rings().await;
+        let rings = anna.next_incoming_call().await;
         assert!(rings.header("From").contains("support: ann"), "{}", rings.header("From"));
         call.hang_up();
         let ending = rings.until_over().await;
@@ -54,13 +54,13 @@ fn phone_rings_while_caller_waits_and_survives_connector_restart() {
 
         // Anna answers while the connector is down.
         let call = ann.call("600");
-        let rings = anna.until_rings().await;
+        let rings = anna.next_incoming_call().await;
         connector.kill();
         rings.answer();
         connector.start();
         // The cluster has withdrawn the offer meanwhile, so her phone rings again.
         rings.until_over().await;
-        let rings = anna.until_rings().await;
+        let rings = anna.next_incoming_call().await;
         rings.answer();
         call.until_hears("anna").await;
         rings.until_hears("ann").await;
@@ -71,8 +71,8 @@ fn phone_rings_while_caller_waits_and_survives_connector_restart() {
         vira.call("*45").until_over().await;
         centre.until_all_ready(2);
         let call = ann.call("600");
-        anna.until_rings().await.refuse(486);
-        let missed = vira.until_rings().await.until_over().await;
+        anna.next_incoming_call().await.refuse(486);
+        let missed = vira.next_incoming_call().await.until_over().await;
         assert!(missed.reason.contains("cause=19"), "{missed:?}");
         centre.until_not_ready("vira", "rona");
         centre.until_ready("anna");
@@ -90,11 +90,11 @@ fn ringing_times_out_after_accept_and_on_callback() {
         let soon = "[phones]\nring_for = \"4s\"\nring_customers_for = \"4s\"\n";
         connector.change("[phones]\n", soon);
         let (anna, vira, ann) = (kyiv.phone("anna"), kyiv.phone("vira"), kyiv.caller("ann"));
-        anna.react(Reaction::RingOn);
+        anna.react(AutoResponse::KeepRinging);
         let mut at_anna = Desk::open(&centre, "anna").await;
         let call = ann.dial(Dial::to("600").from("0441234567"));
         at_anna.accept().await;
-        anna.until_rings().await.until_over().await;
+        anna.next_incoming_call().await.until_over().await;
         centre.until_not_ready("anna", "rona");
         call.until_hears("music").await;
 
@@ -102,9 +102,9 @@ fn ringing_times_out_after_accept_and_on_callback() {
         call.until_over().await;
         let contact = centre.contact();
         vira.call("*45").until_over().await;
-        let viras = vira.until_rings().await;
+        let viras = vira.next_incoming_call().await;
         viras.answer();
-        ann.until_rings().await.until_over().await;
+        ann.next_incoming_call().await.until_over().await;
         viras.until_over().await;
         centre.until_stage(&contact, "scheduled");
         centre.until_ready("vira");
@@ -135,11 +135,11 @@ impl AcceptedCall {
         connector.change("[phones]\n", "[phones]\nring_for = \"2m\"\n");
         let (anna, ann) = (kyiv.phone("anna"), kyiv.caller("ann"));
         // Her phone does not auto-answer.
-        anna.react(Reaction::RingOn);
+        anna.react(AutoResponse::KeepRinging);
         let mut at_anna = Desk::open(&centre, "anna").await;
         let call = ann.call("600");
         let (contact, _) = at_anna.accept().await;
-        let rings = anna.until_rings().await;
+        let rings = anna.next_incoming_call().await;
         let story = Self { anna, _ann: ann, call, rings, contact, connector, _kyiv: kyiv, centre };
         (story, at_anna)
     }

@@ -17,7 +17,7 @@ fn supervisor_monitors_whispers_and_barges_from_phone() {
         anna.call("*45").until_over().await;
         centre.until_ready("anna");
         let call = ann.call("600");
-        let annas = anna.until_rings().await;
+        let annas = anna.next_incoming_call().await;
         annas.answer();
         call.until_hears("anna").await;
         // The cluster is notified slightly later.
@@ -31,7 +31,7 @@ fn supervisor_monitors_whispers_and_barges_from_phone() {
         ] {
             let how: Vec<&str> = how.into_iter().collect();
             centre.must(&[&listen[..], &how].concat());
-            let ear = vira.until_rings().await;
+            let ear = vira.next_incoming_call().await;
             ear.answer();
             ear.until_hears("ann+anna").await;
             annas.until_hears(agent_hears).await;
@@ -46,7 +46,7 @@ fn supervisor_monitors_whispers_and_barges_from_phone() {
         for (how, tone) in [(None, "ann+beep"), (Some("--barge"), "beep")] {
             let how: Vec<&str> = how.into_iter().collect();
             centre.must(&[&listen[..], &how].concat());
-            let ear = vira.until_rings().await;
+            let ear = vira.next_incoming_call().await;
             ear.answer();
             annas.until_hears(tone).await;
             ear.until_hears("ann+anna").await;
@@ -83,7 +83,7 @@ fn monitoring_request_reports_why_phone_does_not_ring() {
         connector.until_logs("RecordingSet");
         // Vira makes an internal call, which only the PBX knows about.
         let viras = vira.call("202");
-        let boryss = borys.until_rings().await;
+        let boryss = borys.next_incoming_call().await;
         boryss.answer();
         viras.until_hears("borys").await;
         centre.until_not_ready("vira", "other-call");

@@ -23,7 +23,7 @@ fn until_protected(asterisk: &Asterisk, phone: &str) {
 /// transfer is accepted.
 async fn send(phone: &Phone, to: &str) {
     let talks = phone.last();
-    assert_eq!(talks.transfer_without_news(to).await, 200);
+    assert_eq!(talks.transfer_without_notify(to).await, 200);
     talks.hang_up();
 }
 
@@ -49,7 +49,7 @@ fn calls_survive_transfer_without_notifications() {
         connector.until_says("can end this version of Asterisk");
         until_protected(&kyiv, "anna");
         send(&anna, "borys").await;
-        let boryss = borys.until_rings().await;
+        let boryss = borys.next_incoming_call().await;
         boryss.answer();
         call.until_hears("borys").await;
         annas.until_over().await;
@@ -59,7 +59,7 @@ fn calls_survive_transfer_without_notifications() {
         centre.until_ready("anna");
         assert_eq!(boryss.transfer("anna").await, 202);
         assert_eq!(boryss.until_transferred().await, 200);
-        let annas = anna.until_rings().await;
+        let annas = anna.next_incoming_call().await;
         annas.answer();
         call.until_hears("anna").await;
 
@@ -68,12 +68,12 @@ fn calls_survive_transfer_without_notifications() {
         annas.hold().await;
         call.until_hears("music").await;
         let asks = anna.call("202");
-        let asked = borys.until_rings().await;
+        let asked = borys.next_incoming_call().await;
         asked.answer();
         asks.until_hears("borys").await;
         annas.transfer_to(&asks).await;
         annas.until_over().await;
-        let boryss = borys.until_rings().await;
+        let boryss = borys.next_incoming_call().await;
         boryss.answer();
         call.until_hears("borys").await;
 
@@ -84,7 +84,7 @@ fn calls_survive_transfer_without_notifications() {
         anna.call("*461").until_over().await;
         centre.until_not_ready("anna", "lunch");
         send(&borys, "nobody").await;
-        let rings = vira.until_rings().await;
+        let rings = vira.next_incoming_call().await;
         rings.answer();
         call.until_hears("vira").await;
         call.hang_up();
@@ -101,8 +101,8 @@ fn calls_survive_cross_site_transfer_without_notifications() {
         let kyiv = Asterisk::start(kyiv.city("lviv", 2));
         let lviv = Config::new("lviv", 2).phone("lena", "301").phone("marko", "302");
         let lviv = Asterisk::start(lviv.phone("olha", "303").city("kyiv", 1));
-        kyiv.until_reaches("lviv");
-        lviv.until_reaches("kyiv");
+        kyiv.until_reachable("lviv");
+        lviv.until_reachable("kyiv");
         let mut connectors = [centre.connect("kyiv", &kyiv), centre.connect("lviv", &lviv)];
         for connector in &mut connectors {
             connector.change(HAS_FIX, "");
@@ -111,7 +111,7 @@ fn calls_survive_cross_site_transfer_without_notifications() {
         let (lena, borys, ann) = (lviv.phone("lena"), kyiv.phone("borys"), kyiv.caller("ann"));
         let (marko, olha) = (lviv.phone("marko"), lviv.phone("olha"));
         let chat = marko.call("303");
-        olha.until_rings().await.answer();
+        olha.next_incoming_call().await.answer();
         chat.until_hears("olha").await;
 
         lena.call("*45").until_over().await;
@@ -122,13 +122,13 @@ fn calls_survive_cross_site_transfer_without_notifications() {
         // The second target does not exist, so the caller waits for the next agent.
         for to in ["borys", "nobody"] {
             send(&lena, to).await;
-            let boryss = borys.until_rings().await;
+            let boryss = borys.next_incoming_call().await;
             boryss.answer();
             call.until_hears("borys").await;
             chat.until_hears("olha").await;
             centre.until_ready("lena");
             boryss.transfer("lena").await;
-            lena.until_rings().await.answer();
+            lena.next_incoming_call().await.answer();
             call.until_hears("lena").await;
             centre.until_ready("borys");
         }

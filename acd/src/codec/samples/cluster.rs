@@ -5,7 +5,7 @@ use alloc::{vec, vec::Vec};
 use bytes::Bytes;
 
 use super::config::opening_hours;
-use super::words::{EXPECTED, STAMP, calendar, contact, label, principal, site};
+use super::words::{EXPECTED_REVISION, TIMESTAMP, calendar, contact, label, principal, site};
 use crate::command::{CheckpointVote, ClusterCommand, DrillCommand, LeaderChoice, SiteCommand};
 use crate::config::{ReturnMode, SiteConfig};
 use crate::drill::{DrillPlan, LogCheck, Scenario, StopRule};
@@ -30,7 +30,7 @@ pub(super) fn cluster() -> Vec<ClusterCommand> {
         C::Tick,
         // Two years without a leader.
         C::TermStarted { leader: NodeId(1), gap: Millis::days(730) },
-        C::SetTime { to: STAMP },
+        C::SetTime { to: TIMESTAMP },
         C::AdvanceTo { to: LogTime(0) },
         C::Checkpoint { about: 9, votes: vec![vote(1, u128::MAX - 1), vote(2, 0)] },
         C::Checkpoint { about: 0, votes: vec![] },
@@ -53,9 +53,9 @@ pub(super) fn cluster() -> Vec<ClusterCommand> {
             calendar: calendar(),
             revision: Revision(3),
             open: opening_hours(true).open,
-            covers_until: STAMP,
+            covers_until: TIMESTAMP,
         },
-        C::ExtendDays { revision: Revision(3), day_starts: vec![LogTime(0), STAMP] },
+        C::ExtendDays { revision: Revision(3), day_starts: vec![LogTime(0), TIMESTAMP] },
         C::Erase {
             key: 9 << 99,
             customers: vec![1, u128::MAX],
@@ -68,7 +68,7 @@ pub(super) fn cluster() -> Vec<ClusterCommand> {
             island: Island {
                 epoch: u64::MAX - 7,
                 site: site(),
-                began: STAMP,
+                began: TIMESTAMP,
                 index: 9,
                 after: Seq(1 << 40),
                 front_ends: vec![principal()],
@@ -92,7 +92,7 @@ pub(super) fn sites() -> Vec<SiteCommand> {
         deadline: Millis::minutes(10),
         expiry: Millis::ZERO,
         callback: true,
-        force: expected == EXPECTED,
+        force: expected == EXPECTED_REVISION,
         expected,
     };
     let mut samples = vec![
@@ -118,7 +118,7 @@ pub(super) fn sites() -> Vec<SiteCommand> {
         let ttl = Millis::hours(1);
         samples.push(S::IssueToken { hash: 3, site: self::site(), role, ttl });
     }
-    for expected in [EXPECTED, None] {
+    for expected in [EXPECTED_REVISION, None] {
         let fewer = expected.is_some();
         samples.extend([
             S::SetNodeRole { node, role: NodeRole::Witness, fewer, expected },

@@ -4,8 +4,8 @@ use alloc::{vec, vec::Vec};
 use core::net::IpAddr;
 
 use super::words::{
-    EXPECTED, STAMP, agent, calendar, label, phone, principal, queue, requirements, scope, site,
-    skill,
+    EXPECTED_REVISION, TIMESTAMP, agent, calendar, label, phone, principal, queue, requirements,
+    scope, site, skill,
 };
 use crate::channel::{Channel, Channels, Media, Medium};
 use crate::command::{ConfigCommand, Put};
@@ -29,7 +29,7 @@ pub(super) fn config() -> Vec<ConfigCommand> {
     use ConfigCommand as C;
     let mut samples = Vec::new();
     for config in queue_configs() {
-        samples.push(C::PutQueue { config, expected: EXPECTED });
+        samples.push(C::PutQueue { config, expected: EXPECTED_REVISION });
     }
     let agent_config = agent_config();
     let unskilled = AgentConfig {
@@ -41,11 +41,12 @@ pub(super) fn config() -> Vec<ConfigCommand> {
     samples.push(C::PutAgent { config: unskilled, expected: None });
     for set in [true, false] {
         let expected = set.then_some(Revision(0));
-        samples.extend(wholes(set).map(|object| C::Put(Put { expected, ..Put::new(object) })));
+        samples
+            .extend(whole_objects(set).map(|object| C::Put(Put { expected, ..Put::new(object) })));
         samples.extend([
             C::PutQueue { config: QueueConfig::new(queue(), label()), expected },
             C::DeleteQueue { queue: queue(), successor: set.then(queue), expected },
-            C::CloseQueue { queue: queue(), until: STAMP, flush: set, expected },
+            C::CloseQueue { queue: queue(), until: TIMESTAMP, flush: set, expected },
             C::ReopenQueue { queue: queue(), expected },
             C::PutCalendar { config: opening_hours(set), expected },
             C::DeleteCalendar { calendar: calendar(), expected },
@@ -128,7 +129,7 @@ pub(super) fn config() -> Vec<ConfigCommand> {
 }
 
 /// Returns objects that are fully populated if `set`, and minimal otherwise.
-fn wholes(set: bool) -> [Object; 8] {
+fn whole_objects(set: bool) -> [Object; 8] {
     let billing = WholeQueue::from(QueueConfig::new(queue(), label()));
     let callbacks =
         if set { CallbackRules { attempts: 2, pause: Millis(7) } } else { billing.callbacks };
@@ -194,13 +195,13 @@ fn webhook_progress() -> WebhookProgress {
     WebhookProgress {
         epoch: 1,
         index: 4_242,
-        upto: STAMP,
+        upto: TIMESTAMP,
         waiting: 7,
         failure: Some(label()),
         gone: true,
         tested: Revision(2),
         test_failure: Some(label()),
-        missed: Some(MissedEvents { from: STAMP, to: STAMP, told: Some(STAMP) }),
+        missed: Some(MissedEvents { from: TIMESTAMP, to: TIMESTAMP, told: Some(TIMESTAMP) }),
     }
 }
 
@@ -299,7 +300,7 @@ fn agent_config() -> AgentConfig {
 pub(super) fn opening_hours(any: bool) -> Calendar {
     let interval = |start, end| Interval { start: LogTime(start), end: LogTime(end) };
     let open = if any { vec![interval(0, 1_000), interval(1_000, 5_000)] } else { vec![] };
-    Calendar { id: calendar(), name: label(), open, covers_until: STAMP }
+    Calendar { id: calendar(), name: label(), open, covers_until: TIMESTAMP }
 }
 
 fn settings(days: bool) -> Settings {
@@ -309,7 +310,7 @@ fn settings(days: bool) -> Settings {
         stranded_for: Millis(3),
         stranded_callback_for: Millis(4),
         calendar_alarm_before: Millis(5),
-        day_starts: if days { vec![LogTime(0), STAMP] } else { vec![] },
+        day_starts: if days { vec![LogTime(0), TIMESTAMP] } else { vec![] },
     }
 }
 

@@ -4,7 +4,8 @@ use alloc::{vec, vec::Vec};
 
 use super::enqueue;
 use super::words::{
-    EPOCH, STAMP, TOKEN, agent, attributes, contact, label, notes, number, phone, principal, queue,
+    EPOCH, TIMESTAMP, TOKEN, agent, attributes, contact, label, notes, number, phone, principal,
+    queue,
 };
 use crate::channel::{Channel, Medium};
 use crate::command::{
@@ -40,7 +41,7 @@ pub(super) fn contacts() -> Vec<ContactCommand> {
         C::HangUp { contact: contact.clone() },
         C::Bridged { contact: contact.clone(), token: TOKEN },
         C::BridgeFailed { contact: contact.clone(), token: TOKEN },
-        C::RequestCallback { contact: contact.clone(), not_before: Some(STAMP) },
+        C::RequestCallback { contact: contact.clone(), not_before: Some(TIMESTAMP) },
         C::RequestCallback { contact: contact.clone(), not_before: None },
         C::SetRecording { contact: contact.clone(), reference: label() },
         C::RecordCsat { contact: contact.clone(), score: 100 },
@@ -74,7 +75,7 @@ pub(super) fn work() -> Vec<WorkCommand> {
         contact: contact.clone(),
         token,
         callback: consult.clone(),
-        at: STAMP,
+        at: TIMESTAMP,
         number,
     };
     vec![

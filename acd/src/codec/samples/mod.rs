@@ -12,11 +12,11 @@ use alloc::vec::Vec;
 use self::cluster::{cluster, drills, sites};
 use self::config::config;
 use self::contacts::{agents, contacts, work};
-use self::people::{duties, identities};
+use self::people::{identities, operations_commands};
 pub(super) use self::records::{agent_records, audit_records, contact_records, passages};
 pub(super) use self::words::{
-    EPOCH, STAMP, TOKEN, agent, alarm, calendar, contact, label, notes, number, phone, principal,
-    queue, site,
+    EPOCH, TIMESTAMP, TOKEN, agent, alarm, calendar, contact, label, notes, number, phone,
+    principal, queue, site,
 };
 use self::words::{attributes, requirements};
 use crate::channel::Channel;
@@ -60,14 +60,18 @@ pub(super) fn enqueue() -> Submission {
         requirements: requirements(),
         preferred: Some(agent()),
         preferred_wait: Some(Millis::ZERO),
-        not_before: Some(STAMP),
+        not_before: Some(TIMESTAMP),
         attributes: attributes(),
         asked_for: Some(7 << 40),
     });
     Submission {
         principal: principal(),
         session: Some(EPOCH),
-        request: Some(Request { id: RequestId(u128::MAX - 7), issued_at: STAMP, elevation: None }),
+        request: Some(Request {
+            id: RequestId(u128::MAX - 7),
+            issued_at: TIMESTAMP,
+            elevation: None,
+        }),
         reason: Some(label()),
         way: Some(label()),
         age: None,
@@ -87,7 +91,7 @@ pub(super) fn submissions() -> Vec<Submission> {
     commands.extend(drills().into_iter().map(Command::from));
     commands.extend(config().into_iter().map(Command::from));
     commands.extend(identities().into_iter().map(Command::from));
-    commands.extend(duties().into_iter().map(Command::from));
+    commands.extend(operations_commands().into_iter().map(Command::from));
     let mut full = enqueue();
     full.request = full.request.map(|from| Request { elevation: Some(Seq(5)), ..from });
     commands

@@ -2,7 +2,7 @@
 
 use alloc::{vec, vec::Vec};
 
-use super::words::{STAMP, alarm, contact, label, principal, scope};
+use super::words::{TIMESTAMP, alarm, contact, label, principal, scope};
 use crate::command::{DutyCommand, IdentityCommand, NewSession};
 use crate::ids::{Revision, Seq};
 use crate::password::PasswordHash;
@@ -19,14 +19,14 @@ pub(super) fn identities() -> Vec<IdentityCommand> {
             I::Issue {
                 principal: principal(),
                 serial: 7,
-                expires: STAMP,
+                expires: TIMESTAMP,
                 instead: set,
                 expected: None,
             },
             I::Issue {
                 principal: principal(),
                 serial: 7,
-                expires: STAMP,
+                expires: TIMESTAMP,
                 instead: set,
                 expected: Some(Revision(5)),
             },
@@ -39,12 +39,12 @@ pub(super) fn identities() -> Vec<IdentityCommand> {
                 principal: principal(),
                 key: ssh_key(),
                 name: label(),
-                expires: set.then_some(STAMP),
+                expires: set.then_some(TIMESTAMP),
             },
             I::DeleteSshKey { key: ssh_key() },
-            I::Invite { principal: principal(), invitation: invitation(), expires: STAMP },
+            I::Invite { principal: principal(), invitation: invitation(), expires: TIMESTAMP },
             I::DeletePassword { principal: principal() },
-            I::Renew { principal: principal(), serial: 7, expires: STAMP },
+            I::Renew { principal: principal(), serial: 7, expires: TIMESTAMP },
             I::Vouch {
                 principal: principal(),
                 roles: if set { Roles::of(&[Role::Viewer, Role::Admin]) } else { Roles::NONE },
@@ -53,14 +53,14 @@ pub(super) fn identities() -> Vec<IdentityCommand> {
                 } else {
                     vec![]
                 },
-                until: STAMP,
+                until: TIMESTAMP,
             },
         ]);
     }
     samples
 }
 
-pub(super) fn duties() -> Vec<DutyCommand> {
+pub(super) fn operations_commands() -> Vec<DutyCommand> {
     use DutyCommand as D;
     vec![
         D::Elevate { duration: Millis::minutes(15) },
@@ -75,15 +75,15 @@ pub(super) fn duties() -> Vec<DutyCommand> {
         D::SignIn { way: label(), session: Some(new_session(Some(ssh_key()))) },
         D::SignIn { way: label(), session: Some(new_session(None)) },
         D::SignOut { session: PublicKey::of_session([7; 32]) },
-        D::Read { contact: Some(contact()), customer: true, at: STAMP },
-        D::Read { contact: None, customer: false, at: STAMP },
+        D::Read { contact: Some(contact()), customer: true, at: TIMESTAMP },
+        D::Read { contact: None, customer: false, at: TIMESTAMP },
         D::Access {
             kind: crate::command::AccessKind::Customer,
             contact: Some(contact()),
             filter: alloc::vec![label()],
             count: 7,
             key: Some(9),
-            at: STAMP,
+            at: TIMESTAMP,
         },
         D::SetPassword { invitation: invitation(), password: None },
         D::SetPassword {
@@ -95,7 +95,7 @@ pub(super) fn duties() -> Vec<DutyCommand> {
 
 fn new_session(ssh_key: Option<PublicKey>) -> NewSession {
     let vouched = ssh_key.is_none();
-    NewSession { key: PublicKey::of_session([7; 32]), expires: STAMP, ssh_key, vouched }
+    NewSession { key: PublicKey::of_session([7; 32]), expires: TIMESTAMP, ssh_key, vouched }
 }
 
 fn invitation() -> PublicKey {

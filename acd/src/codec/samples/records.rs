@@ -4,7 +4,7 @@ use alloc::{boxed::Box, vec, vec::Vec};
 
 use super::submissions;
 use super::words::{
-    STAMP, TOKEN, agent, attributes, contact, label, notes, principal, queue, site,
+    TIMESTAMP, TOKEN, agent, attributes, contact, label, notes, principal, queue, site,
 };
 use crate::channel::Channel;
 use crate::command::Submission;
@@ -32,10 +32,10 @@ pub(crate) fn contact_records() -> Vec<ContactRecord> {
         agent_site: None,
         token: None,
         outcome: Outcome::Abandoned,
-        arrived: STAMP,
-        entered_queue: STAMP,
+        arrived: TIMESTAMP,
+        entered_queue: TIMESTAMP,
         answered: None,
-        closed: STAMP,
+        closed: TIMESTAMP,
         talk: Millis::ZERO,
         hold: Millis::ZERO,
         wrap_up: Millis::ZERO,
@@ -60,7 +60,7 @@ pub(crate) fn contact_records() -> Vec<ContactRecord> {
         agent_site: Some(site()),
         token: Some(TOKEN),
         outcome: Outcome::Handled,
-        answered: Some(STAMP),
+        answered: Some(TIMESTAMP),
         // Computed, so it may exceed the maximum timestamp.
         closed: LogTime(u64::MAX),
         talk: Millis(u64::MAX),
@@ -114,7 +114,7 @@ fn moments() -> Vec<Moment> {
 /// Returns a minimal history chunk and a fully populated one.
 pub(crate) fn passages() -> Vec<Passage> {
     let first = Passage {
-        arrived: STAMP,
+        arrived: TIMESTAMP,
         origin: Origin { channel: Channel::Voice, site: site() },
         channel: Channel::Callback,
         is_question: false,
@@ -173,7 +173,7 @@ pub(crate) fn agent_records() -> Vec<AgentRecord> {
         agent: agent(),
         site: site(),
         state,
-        began: STAMP,
+        began: TIMESTAMP,
         ended: LogTime(u64::MAX),
         set_by,
     };
@@ -183,7 +183,7 @@ pub(crate) fn agent_records() -> Vec<AgentRecord> {
 /// Returns an audit entry for every command, with every optional field both present and absent.
 pub(crate) fn audit_records() -> Vec<AuditRecord> {
     let record = |submission: Submission| AuditRecord {
-        at: STAMP,
+        at: TIMESTAMP,
         principal: submission.principal,
         request: submission.request,
         reason: submission.reason,

@@ -16,8 +16,8 @@ use crate::time::LogTime;
 
 pub(crate) const TOKEN: OfferToken = OfferToken(300);
 pub(crate) const EPOCH: SessionEpoch = SessionEpoch(41);
-pub(crate) const STAMP: LogTime = LogTime(1_770_000_000_123);
-pub(super) const EXPECTED: Option<Revision> = Some(Revision(3));
+pub(crate) const TIMESTAMP: LogTime = LogTime(1_770_000_000_123);
+pub(super) const EXPECTED_REVISION: Option<Revision> = Some(Revision(3));
 
 pub(crate) fn queue() -> QueueId {
     QueueId::new("billing").unwrap()

@@ -15,7 +15,7 @@ use crate::failure::{ErrorCode, Failure};
 use crate::terminal::Terminal;
 
 /// The maximum number of concurrent commands.
-const IN_FLIGHT: usize = 16;
+const IN_FLIGHT_MAX: usize = 16;
 
 /// Sends the commands in concurrent batches and returns each outcome, or `None` for commands not
 /// attempted.
@@ -27,8 +27,8 @@ pub(in crate::cli) async fn send_each(
 ) -> Vec<Option<Sent>> {
     let client = client.clone().for_one_act();
     let mut all = Vec::with_capacity(commands.len());
-    for some in commands.chunks(IN_FLIGHT) {
-        let sent = some.iter().map(|command| Sent::one_of_many(&client, command, reason));
+    for some in commands.chunks(IN_FLIGHT_MAX) {
+        let sent = some.iter().map(|command| Sent::send_concurrent(&client, command, reason));
         let sent = join_all(sent).await;
         let goes_on = |sent: &Sent| matches!(sent.answer, Ok(_) | Err(ClientError::Refused { .. }));
         let stops = !sent.iter().all(goes_on);

@@ -17,7 +17,7 @@ pub struct AgentFilter {
     pub site: Option<SiteId>,
     /// Only agents in this state.
     #[arg(long, alias = "state", value_enum)]
-    pub presence: Option<PresenceWord>,
+    pub presence: Option<PresenceArg>,
     /// Only agents with this skill, at any level.
     #[arg(long, value_name = "SKILL", value_parser = parse_skill)]
     pub skill: Option<SkillId>,
@@ -38,7 +38,7 @@ impl AgentFilter {
 
 /// Whether an agent can be offered contacts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum PresenceWord {
+pub enum PresenceArg {
     /// Not logged in.
     Offline,
     /// Can be offered contacts.
@@ -49,7 +49,7 @@ pub enum PresenceWord {
     Unreachable,
 }
 
-impl PresenceWord {
+impl PresenceArg {
     pub(super) fn word(self) -> &'static str {
         match self {
             Self::Offline => "offline",

@@ -10,12 +10,12 @@ use stored::agent_state::State;
 
 use super::row::in_words;
 use crate::cli::report::{Clock, FileArgs, TimeArgs};
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::Failure;
 use crate::labels::{NotReady, UNKNOWN};
 use crate::options::{Options, ReadArgs};
 use crate::output::{
-    Cell, Freshness, Heading, Kind, Printed, Sheet, Table, duration, left, may_lack, right,
+    Cell, Freshness, Heading, Kind, Printable, Sheet, Table, duration, left, may_lack, right,
 };
 use crate::terminal::Terminal;
 use crate::values::parse_agent;
@@ -45,7 +45,7 @@ pub(super) fn run(
     args: &AgentHistoryArgs,
     terminal: &mut dyn Terminal,
 ) -> Result<String, Failure> {
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     let clock = Clock::of(&conversation, args.read)?;
     let (from_ms, to_ms) = clock.range(&args.time);
     let mut request = api::ListAgentStatesRequest {
@@ -156,7 +156,7 @@ impl History {
     }
 }
 
-impl Printed for History {
+impl Printable for History {
     fn table(&self) -> String {
         let mut table = Table::new([
             left("FROM"),

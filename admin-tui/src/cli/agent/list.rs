@@ -8,10 +8,10 @@ use serde::Serialize;
 
 use super::filter::AgentFilter;
 use super::row::AgentRow;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::{Options, ReadArgs};
-use crate::output::{AgentMetrics, Freshness, Printed, Table, duration, left, percent, right};
+use crate::output::{AgentMetrics, Freshness, Printable, Table, duration, left, percent, right};
 use crate::values::parse_agent;
 
 /// Arguments of `quorumcall agent list`.
@@ -53,7 +53,7 @@ impl AgentList {
             page_size: args.limit,
             ..args.filter.request()
         };
-        let answer = Conversation::open(options)?.read(request)?;
+        let answer = ClusterConnection::open(options)?.read(request)?;
         let freshness = Freshness::of(answer.freshness)?;
         let agents = answer.agents.into_iter().map(AgentRow::of).collect::<Result<Vec<_>, _>>()?;
         // A partial page is the last.
@@ -63,15 +63,15 @@ impl AgentList {
     }
 }
 
-impl Printed for AgentList {
+impl Printable for AgentList {
     fn table(&self) -> String {
         let now_ms = self.freshness.now_ms;
         let mut table = Table::new([
             left("AGENT"),
             left("NAME"),
             left("SITE"),
-            left("STATE").for_people(),
-            right("SINCE").for_people(),
+            left("STATE").human_only(),
+            right("SINCE").human_only(),
             left("PRESENCE").for_programs(),
             right("SINCE").for_programs(),
             right("CONTACTS"),
@@ -94,7 +94,7 @@ impl Printed for AgentList {
                 today.map_or_else(|| "–".into(), |today| today.answered.to_string()),
                 today.map_or_else(|| "–".into(), |today| percent(today.occupancy())),
                 agent.queues_text(),
-                agent.works_text(now_ms),
+                agent.contact_activity_text(now_ms),
             ]);
         }
         let shown = self.agents.len() as u64;

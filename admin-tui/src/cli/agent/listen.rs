@@ -11,10 +11,10 @@ use serde::Serialize;
 
 use super::row::{AgentRow, WorkRow};
 use crate::cli::flow::Sent;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Printed, incomplete, print};
+use crate::output::{Printable, incomplete, print};
 use crate::values::{parse_agent, parse_contact, parse_phone, parse_reason, parse_site};
 
 /// Arguments of `quorumcall agent listen`.
@@ -45,7 +45,7 @@ pub struct AgentListenArgs {
 
 /// The result of a monitoring request.
 #[derive(Debug, Serialize)]
-struct Listens {
+struct MonitorResult {
     agent: String,
     contact: String,
     phone: String,
@@ -54,7 +54,7 @@ struct Listens {
     how: &'static str,
 }
 
-impl Printed for Listens {
+impl Printable for MonitorResult {
     fn table(&self) -> String {
         let Self { agent, contact, phone, site, how } = self;
         let mut text = match *how {
@@ -86,7 +86,7 @@ impl Printed for Listens {
 }
 
 pub(super) fn run(options: &Options, args: &AgentListenArgs) -> Result<String, Failure> {
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     let ask = api::GetAgentRequest { linearizable: true, agent: args.agent.to_string() };
     let answer = conversation.read(ask)?;
     let agent = answer.agent.ok_or_else(|| incomplete(tr!("does not describe the agent")))?;
@@ -106,7 +106,7 @@ pub(super) fn run(options: &Options, args: &AgentListenArgs) -> Result<String, F
         (_, true) => (Overhearing::Barge, "barge"),
         _ => (Overhearing::Listen, "listen"),
     };
-    let listens = Listens {
+    let listens = MonitorResult {
         agent: agent.id,
         contact: contact.to_string(),
         phone: args.phone.to_string(),

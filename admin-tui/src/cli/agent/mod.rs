@@ -19,7 +19,7 @@ use crate::options::Options;
 use crate::output::print;
 use crate::terminal::Terminal;
 use list::AgentList;
-use show::AgentShown;
+use show::AgentDetails;
 use steer::Deed;
 
 pub(super) use each::send_each;
@@ -82,7 +82,7 @@ impl AgentVerb {
     ) -> Result<Answer, Failure> {
         match self {
             Self::List(args) => print(&AgentList::read(options, args)?, options.output),
-            Self::Show(args) => print(&AgentShown::read(options, args)?, options.output),
+            Self::Show(args) => print(&AgentDetails::read(options, args)?, options.output),
             Self::History(args) => history::run(options, args, terminal),
             Self::Listen(args) => listen::run(options, args),
             Self::Move(args) => return moves::run(options, args, terminal),

@@ -162,12 +162,12 @@ impl AgentRow {
 
     /// Formats the agent's presence, with the reason if not ready.
     pub(crate) fn presence_text(&self) -> String {
-        self.told(self.presence)
+        self.describe_activity(self.presence)
     }
 
     /// Formats the agent's activity, such as `talking, then not ready: lunch`.
-    fn doing_text(&self) -> String {
-        self.told(&self.doing)
+    fn activity_text(&self) -> String {
+        self.describe_activity(&self.doing)
     }
 
     /// Formats the agent's state for supervisors, such as `break: lunch`. An agent with a contact
@@ -176,13 +176,13 @@ impl AgentRow {
         match self.reason.as_ref().filter(|_| self.doing == "not-ready") {
             Some(NotReady { kind: "said", said: Some(reason) }) => tr!("break: {reason}", reason),
             Some(why) => why.words(),
-            None => self.doing_text(),
+            None => self.activity_text(),
         }
     }
 
     /// Formats the agent's contact activity and its duration, such as `talking 2m 14s`. Empty if
     /// there is none.
-    pub(super) fn works_text(&self, now_ms: u64) -> String {
+    pub(super) fn contact_activity_text(&self, now_ms: u64) -> String {
         match self.doing == self.presence {
             true => String::new(),
             false => {
@@ -192,7 +192,7 @@ impl AgentRow {
         }
     }
 
-    fn told(&self, word: &str) -> String {
+    fn describe_activity(&self, word: &str) -> String {
         let reason = self.reason.as_ref().filter(|_| word == "not-ready");
         let reason = reason.map(|why| format!(": {}", why.words()));
         let pending = self.pending.as_ref();
@@ -268,7 +268,7 @@ mod tests {
         });
         let row = row.expect("complete");
         assert_eq!(row.presence_text(), "not ready: lunch, then not ready: training (supervisor)");
-        assert_eq!((row.doing_text(), &*row.doing), (row.presence_text(), "not-ready"));
+        assert_eq!((row.activity_text(), &*row.doing), (row.presence_text(), "not-ready"));
         assert_eq!(row.queues_text(), "general 2, sales 3", "those of the move");
         assert!(AgentRow::of(api::AgentStatus::default()).is_err());
         let row = AgentRow::of(api::AgentStatus {
@@ -285,6 +285,6 @@ mod tests {
         let mut row = row.expect("complete");
         assert_eq!(row.presence_text(), "not ready: on another call, by phone 201 at kyiv");
         "on-hold".clone_into(&mut row.doing);
-        assert_eq!(row.doing_text(), "on hold, by phone 201 at kyiv");
+        assert_eq!(row.activity_text(), "on hold, by phone 201 at kyiv");
     }
 }

@@ -7,14 +7,14 @@ use proto::api::v1 as api;
 use serde::Serialize;
 
 use super::row::{AgentRow, PhoneRow, WorkRow};
-use crate::centre_file::{Written, written_agent};
+use crate::centre_file::{Written, agent_file_form};
 use crate::cli::queue::configuration;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::{Options, ReadArgs};
 use crate::output::{
-    AgentMetrics, Facts, Freshness, Printed, Table, ago, ahead, are_tables_for_programs,
-    incomplete, left, percent,
+    AgentMetrics, Facts, Freshness, Printable, Table, ago, ahead, incomplete, is_machine_readable,
+    left, percent,
 };
 use crate::values::parse_agent;
 
@@ -30,28 +30,28 @@ pub struct AgentShowArgs {
 }
 
 #[derive(Debug, Serialize)]
-pub(super) struct AgentShown {
+pub(super) struct AgentDetails {
     freshness: Freshness,
     agent: AgentRow,
     /// The configuration in `centre.toml` form.
     config: Written,
 }
 
-impl AgentShown {
+impl AgentDetails {
     pub(super) fn read(options: &Options, args: &AgentShowArgs) -> Result<Self, Failure> {
         let AgentShowArgs { agent, read: ReadArgs { linearizable } } = args;
         let ask = api::GetAgentRequest { linearizable: *linearizable, agent: agent.to_string() };
-        let answer = Conversation::open(options)?.read(ask)?;
+        let answer = ClusterConnection::open(options)?.read(ask)?;
         let freshness = Freshness::of(answer.freshness)?;
         let stored = answer.agent.ok_or_else(|| incomplete(tr!("does not describe the agent")))?;
         let config = stored.config.clone().unwrap_or_default();
-        let config = written_agent(config, stored.options)
+        let config = agent_file_form(config, stored.options)
             .map_err(|_| incomplete(tr!("has a configuration that this program does not know")))?;
         Ok(Self { freshness, agent: AgentRow::of(stored)?, config })
     }
 }
 
-impl Printed for AgentShown {
+impl Printable for AgentDetails {
     fn table(&self) -> String {
         let agent = &self.agent;
         let now_ms = self.freshness.now_ms;
@@ -61,12 +61,12 @@ impl Printed for AgentShown {
         };
         let mut facts = Facts::default();
         facts.fact("agent", &agent.id).fact("name", &agent.name);
-        match are_tables_for_programs() {
+        match is_machine_readable() {
             // Scripts depend on these names.
             true => facts
                 .fact("presence", agent.presence_text())
                 .fact("since", ago(agent.since_ms, now_ms))
-                .fact("does", agent.works_text(now_ms)),
+                .fact("does", agent.contact_activity_text(now_ms)),
             false => facts
                 .fact("state", agent.state_text())
                 .fact("since", ago(agent.doing_since_ms, now_ms)),

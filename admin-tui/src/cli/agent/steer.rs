@@ -14,15 +14,15 @@ use serde::Serialize;
 
 use super::each::{failure_of, send_each};
 use super::row::{AgentRow, in_words, queues_text};
-use super::who::WhoArgs;
+use super::who::AgentSelectionArgs;
 use crate::cli::consent::{Ask, Consent};
 use crate::cli::flow::{Flow, Proposal};
 use crate::cli::forecast::{Forecast, doubt};
 use crate::cli::outcome::Outcome;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Freshness, Printed, Table, incomplete, left, print, right};
+use crate::output::{Freshness, Printable, Table, incomplete, left, print, right};
 use crate::terminal::Terminal;
 use crate::values::parse_reason;
 
@@ -31,7 +31,7 @@ use crate::values::parse_reason;
 pub struct AgentSteerArgs {
     /// Who is meant.
     #[command(flatten)]
-    pub who: WhoArgs,
+    pub who: AgentSelectionArgs,
     /// Whether, and why.
     #[command(flatten)]
     pub consent: Consent,
@@ -42,7 +42,7 @@ pub struct AgentSteerArgs {
 pub struct AgentNotReadyArgs {
     /// Who is meant.
     #[command(flatten)]
-    pub who: WhoArgs,
+    pub who: AgentSelectionArgs,
     /// The reason that agents and boards see: `training`, 1 to 200 bytes. Default: --reason.
     #[arg(long, value_name = "TEXT", value_parser = parse_reason)]
     pub for_reason: Option<Label>,
@@ -229,7 +229,7 @@ impl Row {
 
     /// Returns the rejection that is certain even without a preview, which nodes of earlier
     /// releases do not support.
-    fn sure_refusal(&self, deed: &Deed) -> Option<Refused> {
+    fn certain_rejection(&self, deed: &Deed) -> Option<Refused> {
         let code = match (deed, self.presence) {
             (Deed::EndMove, _) if !self.is_moved => "invalid-config",
             (Deed::LogOut, "offline") => "stale-session",
@@ -299,7 +299,7 @@ impl AgentPlan {
 }
 
 /// Previews the action on `agents`. Returns `None` if no node can provide a preview.
-fn foretell(conversation: &Conversation, deed: &Deed, agents: &[Row]) -> Option<Forecast> {
+fn foretell(conversation: &ClusterConnection, deed: &Deed, agents: &[Row]) -> Option<Forecast> {
     // The reason does not affect the preview.
     let reason = Label::new("?").ok();
     let commands = agents.iter().filter_map(|row| deed.command(row, reason.as_ref()));
@@ -308,22 +308,22 @@ fn foretell(conversation: &Conversation, deed: &Deed, agents: &[Row]) -> Option<
 
 fn steer(
     options: &Options,
-    (who, consent): (&WhoArgs, &Consent),
+    (who, consent): (&AgentSelectionArgs, &Consent),
     deed: Deed,
     terminal: &mut dyn Terminal,
 ) -> Result<Answer, Failure> {
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     let (freshness, agents) = conversation.ask(|client| async move { who.find(&client).await })?;
     let mut agents = agents.into_iter().map(Row::of).collect::<Result<Vec<_>, _>>()?;
     match foretell(&conversation, &deed, &agents) {
         Some(forecast) => {
             for (command, row) in agents.iter_mut().enumerate() {
-                row.foretell(&deed, forecast.refusal_of(command), forecast.agent(&row.agent));
+                row.foretell(&deed, forecast.rejection_of(command), forecast.agent(&row.agent));
             }
         }
         None => {
             for row in &mut agents {
-                match row.sure_refusal(&deed) {
+                match row.certain_rejection(&deed) {
                     Some(refused) => row.foretell(&deed, Some(&refused), None),
                     None => row.then = doubt(None),
                 }
@@ -377,21 +377,21 @@ fn steer(
         let failure = failure_of(&names, &sent, deed.done());
         let to_do = plan.agents.iter_mut().filter(|row| row.step == Step::Do);
         for (row, sent) in to_do.zip(sent) {
-            row.outcome = sent.map_or_else(Outcome::not_tried, |sent| sent.outcome());
+            row.outcome = sent.map_or_else(Outcome::skipped, |sent| sent.outcome());
         }
         Ok(failure)
     })
 }
 
-impl Printed for AgentPlan {
+impl Printable for AgentPlan {
     fn table(&self) -> String {
         let mut table = Table::new([
             left("AGENT"),
             left("SITE"),
-            left("STATE").of_lists().for_people(),
-            left("PRESENCE").of_lists().for_programs(),
+            left("STATE").wrappable().human_only(),
+            left("PRESENCE").wrappable().for_programs(),
             right("CONTACTS"),
-            left("THEN").of_lists(),
+            left("THEN").wrappable(),
             left("OUTCOME"),
         ]);
         for row in &self.agents {

@@ -21,7 +21,7 @@ const PAGE: u32 = 1_000;
 #[derive(Debug, Args)]
 #[command(group(ArgGroup::new("who").required(true).multiple(true)
     .args(["agents", "queue", "site", "presence", "skill"])))]
-pub struct WhoArgs {
+pub struct AgentSelectionArgs {
     /// The agents: by name, or all that the filters select.
     #[arg(
         value_name = "AGENT",
@@ -34,7 +34,7 @@ pub struct WhoArgs {
     pub filter: AgentFilter,
 }
 
-impl WhoArgs {
+impl AgentSelectionArgs {
     /// Reads the selected agents linearizably, sorted by id.
     pub(super) async fn find(
         &self,

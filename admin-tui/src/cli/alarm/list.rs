@@ -9,15 +9,15 @@ use serde::Serialize;
 use super::holder;
 use crate::cli::queue::QueueRow;
 use crate::cli::status::{AlarmRow, Status};
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::{
-    Facts, Freshness, Printed, Table, are_tables_for_programs, duration, left, print, right, time,
+    Facts, Freshness, Printable, Table, duration, is_machine_readable, left, print, right, time,
 };
 
 /// The id prefix of the alarm for a queue with no agents.
-pub(crate) const UNSERVED: &str = "queue-unserved:";
+pub(crate) const UNSERVED_PREFIX: &str = "queue-unserved:";
 
 pub(super) fn list(options: &Options, read: ReadArgs) -> Result<Answer, Failure> {
     let status = Status::read(options, read)?;
@@ -25,13 +25,13 @@ pub(super) fn list(options: &Options, read: ReadArgs) -> Result<Answer, Failure>
     // An island is its own leader, but monitoring must still see the lost quorum in the exit code.
     let failure = status.undecided().or_else(|| freshness.island.then(|| partitioned(&freshness)));
     // The queues only add detail, so ignore a failure to read them.
-    let queues: Vec<_> = Conversation::open(options)?
+    let queues: Vec<_> = ClusterConnection::open(options)?
         .read(api::ListQueuesRequest { linearizable: read.linearizable, queue: None })
         .map_or_else(|_| Vec::new(), |answer| answer.queues)
         .into_iter()
         .filter_map(|queue| QueueRow::of(queue).ok())
         .collect();
-    let alarms = status.alarms.into_iter().map(|alarm| Listed::new(alarm, &queues)).collect();
+    let alarms = status.alarms.into_iter().map(|alarm| ListedAlarm::new(alarm, &queues)).collect();
     let closed_queues = queues.iter().filter_map(ClosedQueue::of).collect();
     let text = print(&AlarmList { alarms, closed_queues, freshness }, options.output)?;
     Ok(Answer { text, failure })
@@ -49,7 +49,7 @@ fn partitioned(island: &Freshness) -> Failure {
 #[derive(Debug, Serialize)]
 struct AlarmList {
     freshness: Freshness,
-    alarms: Vec<Listed>,
+    alarms: Vec<ListedAlarm>,
     /// Manually closed queues. They raise no alarm, but turn customers away.
     closed_queues: Vec<ClosedQueue>,
 }
@@ -66,7 +66,7 @@ struct ClosedQueue {
 impl ClosedQueue {
     /// Returns `None` unless the queue was closed manually.
     fn of(row: &QueueRow) -> Option<Self> {
-        let (until_ms, queue) = (row.shut_until()?, row.id.clone());
+        let (until_ms, queue) = (row.manually_closed_until()?, row.id.clone());
         let words = tr!(
             "{queue} is closed until {time}: {newcomers}",
             queue,
@@ -78,31 +78,31 @@ impl ClosedQueue {
 }
 
 #[derive(Debug, Serialize)]
-struct Listed {
+struct ListedAlarm {
     #[serde(flatten)]
     alarm: AlarmRow,
     /// The number of contacts waiting in an unserved queue. `None` for other alarms.
     unserved: Option<u32>,
 }
 
-impl Listed {
+impl ListedAlarm {
     fn new(alarm: AlarmRow, queues: &[QueueRow]) -> Self {
-        let queue = alarm.id.strip_prefix(UNSERVED);
+        let queue = alarm.id.strip_prefix(UNSERVED_PREFIX);
         let row = queues.iter().find(|row| Some(&*row.id) == queue);
         let unserved = row.map(|row| row.unserved).filter(|count| *count > 0);
         Self { alarm, unserved }
     }
 
     fn words(&self) -> Cow<'_, str> {
-        match (self.alarm.id.strip_prefix(UNSERVED), self.unserved) {
-            (Some(queue), Some(count)) => unserved_words(queue, count).into(),
+        match (self.alarm.id.strip_prefix(UNSERVED_PREFIX), self.unserved) {
+            (Some(queue), Some(count)) => unserved_message(queue, count).into(),
             _ => received(&self.alarm.text),
         }
     }
 }
 
 /// Formats the number of contacts waiting in an unserved queue, with advice.
-pub(crate) fn unserved_words(queue: &str, count: u32) -> String {
+pub(crate) fn unserved_message(queue: &str, count: u32) -> String {
     tr!(
         "{queue}: {count} waiting, and nobody is there: get agents ready, or move some there",
         queue,
@@ -110,7 +110,7 @@ pub(crate) fn unserved_words(queue: &str, count: u32) -> String {
     )
 }
 
-impl Printed for AlarmList {
+impl Printable for AlarmList {
     fn table(&self) -> String {
         let mut table = Table::new([
             left("ALARM"),
@@ -118,7 +118,7 @@ impl Printed for AlarmList {
             right("FOR"),
             left("KNOWN TO").for_programs(),
             // Includes the time since the acknowledgement.
-            left("KNOWN TO").for_people(),
+            left("KNOWN TO").human_only(),
             left("SHELVED"),
             left("WHAT"),
             // Human-readable output shows notes below the table.
@@ -156,7 +156,7 @@ impl Printed for AlarmList {
             text += &format!("{}\n", closed.words);
         }
         let notes = notes.text();
-        if !notes.is_empty() && !are_tables_for_programs() {
+        if !notes.is_empty() && !is_machine_readable() {
             text += &format!("\n{}\n{notes}", tr!("notes for the next shift"));
         }
         format!("{text}\n{}", self.freshness.line())

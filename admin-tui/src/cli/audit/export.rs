@@ -18,7 +18,7 @@ use super::cursor::{self, Cursor};
 use super::line::{Line, json_of, link_of};
 use super::{PAGE_SIZE, syslog};
 use crate::cli::part::{Part, keep_stdout_for_data};
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::Options;
 use crate::output::plain;
@@ -28,7 +28,7 @@ use crate::terminal::Terminal;
 /// new value (128 KiB each) and the undo command.
 const TAIL_BYTES: u64 = 4 << 20;
 /// The prefixes of JSON and syslog lines.
-const BEGINNINGS: [&[u8]; 2] = [b"{\"at_ms\":", b"<10"];
+const LINE_PREFIXES: [&[u8]; 2] = [b"{\"at_ms\":", b"<10"];
 
 /// Arguments of `quorumcall audit export`.
 #[derive(Debug, Args)]
@@ -80,7 +80,7 @@ impl To {
         let file = file.map_err(failed)?;
         // If the file system lacks locks, concurrent exports go undetected.
         if let Err(TryLockError::WouldBlock) = file.try_lock() {
-            return Err(not_written(path, tr!("another export writes it now"), tr!("try again")));
+            return Err(write_failure(path, tr!("another export writes it now"), tr!("try again")));
         }
         let length = file.metadata().map_err(failed)?.len();
         let from = length.saturating_sub(TAIL_BYTES);
@@ -92,7 +92,7 @@ impl To {
         let last = lines.find(|line| !line.trim_ascii().is_empty());
         let last = last.map(|line| read(line).ok_or_else(|| no_export(path))).transpose()?;
         // Truncate and rewrite a partial last line, but only if it looks like part of an export.
-        if !BEGINNINGS.iter().any(|ours| ours.starts_with(rest) || rest.starts_with(ours)) {
+        if !LINE_PREFIXES.iter().any(|ours| ours.starts_with(rest) || rest.starts_with(ours)) {
             return Err(no_export(path));
         }
         if !rest.is_empty() {
@@ -133,8 +133,8 @@ fn hashes_in(path: &Path) -> Result<BTreeSet<u128>, Failure> {
 
 /// Returns whether the audit log still contains `act`. If not, the entry was deleted or the cluster
 /// was restored from an older backup.
-fn has_still(
-    conversation: &Conversation,
+fn audit_log_contains(
+    conversation: &ClusterConnection,
     mut request: api::ListAuditRequest,
     act: AuditLink,
 ) -> Result<bool, Failure> {
@@ -151,7 +151,7 @@ fn has_still(
     }
 }
 
-fn not_sent(server: &str, error: &io::Error) -> Failure {
+fn send_failure(server: &str, error: &io::Error) -> Failure {
     Failure::new(
         ErrorCode::Output,
         tr!("{server} takes no acts", server),
@@ -176,7 +176,7 @@ fn incomplete() -> Failure {
 
 /// The error for a cluster whose feature level is newer than this binary, which would omit unknown
 /// data.
-fn too_old(version: u32) -> Failure {
+fn binary_too_old(version: u32) -> Failure {
     Failure::new(
         ErrorCode::Precondition,
         tr!("no acts are written"),
@@ -191,10 +191,10 @@ fn too_old(version: u32) -> Failure {
 
 fn no_export(path: &Path) -> Failure {
     let why = tr!("its last line is no act of an audit trail");
-    not_written(path, why, tr!("choose another name"))
+    write_failure(path, why, tr!("choose another name"))
 }
 
-fn not_written(path: &Path, why: &str, remedy: &str) -> Failure {
+fn write_failure(path: &Path, why: &str, remedy: &str) -> Failure {
     Failure::new(
         ErrorCode::Precondition,
         tr!("{file} cannot be written", file = path.display()),
@@ -218,11 +218,11 @@ pub(super) fn run(
     args: &AuditExportArgs,
     terminal: &mut dyn Terminal,
 ) -> Result<Answer, Failure> {
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     let known = conversation.read(api::GetClusterRequest { linearizable: false })?;
     let version = known.cluster.unwrap_or_default().version;
     if version > CLUSTER_VERSION_MAX {
-        return Err(too_old(version));
+        return Err(binary_too_old(version));
     }
     let default_cursor = || (!files::is_stream(&args.file)).then(|| cursor::beside(&args.file));
     let cursor_file = args.cursor_file.clone().or_else(default_cursor);
@@ -241,7 +241,7 @@ pub(super) fn run(
         (Some(last), _) => last,
         // A file that was deleted rather than rotated is written again from the start, unless that would hide a gap.
         (None, Some(saved)) if was_deleted => match saved.link() {
-            Some(link) if !has_still(&conversation, entries_since(saved.at_ms), link)? => {
+            Some(link) if !audit_log_contains(&conversation, entries_since(saved.at_ms), link)? => {
                 saved.clone()
             }
             link => {
@@ -258,7 +258,7 @@ pub(super) fn run(
     // entries.
     let mut known = BTreeSet::new();
     let mut is_behind = match end {
-        Some(end) if has_still(&conversation, request.clone(), end)? => false,
+        Some(end) if audit_log_contains(&conversation, request.clone(), end)? => false,
         Some(_) => {
             if matches!(to, To::File(..)) {
                 known = hashes_in(&args.file)?;
@@ -310,7 +310,7 @@ pub(super) fn run(
         if let Some(server) = &args.send_to {
             let new =
                 &acts[acts.partition_point(|(act, _)| sent.is_some() && act.number <= sent)..];
-            syslog::send(server, new, &cluster).map_err(|error| not_sent(server, &error))?;
+            syslog::send(server, new, &cluster).map_err(|error| send_failure(server, &error))?;
         }
         let lines = acts.into_iter().map(|(act, json)| match args.syslog {
             true => syslog::line(&act, &json, &cluster) + "\n",
@@ -324,7 +324,7 @@ pub(super) fn run(
             break;
         }
     }
-    let failure = (!broken.is_empty()).then(|| gaps(&broken));
+    let failure = (!broken.is_empty()).then(|| broken_chain_failure(&broken));
     match to {
         To::Text(text) => return Ok(Answer { text, failure }),
         To::Stream(stream) => stream.publish()?,
@@ -368,7 +368,7 @@ fn json(line: &Line) -> Result<String, Failure> {
 }
 
 /// The error for an audit log with missing or modified entries.
-fn gaps(broken: &[Broken]) -> Failure {
+fn broken_chain_failure(broken: &[Broken]) -> Failure {
     let told = broken.iter().map(|broken| match broken {
         Broken::Missing(from, to) if from == to => tr!("act {from} is missing", from),
         Broken::Missing(from, to) => tr!("acts {from} to {to} are missing", from, to),

@@ -13,18 +13,18 @@ use super::Act;
 
 /// RFC 5424 priorities: facility "log audit", with severity "notice" for successes and "warning"
 /// for rejections.
-const DONE: u8 = 13 * 8 + 5;
-const REFUSED: u8 = 13 * 8 + 4;
+const PRIORITY_SUCCESS: u8 = 13 * 8 + 5;
+const PRIORITY_REJECTED: u8 = 13 * 8 + 4;
 /// The timeout for connecting to, writing to and reading from the server.
-const ANSWERS_WITHIN: Duration = Duration::from_secs(10);
+const IO_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The maximum size of a truncated entry, in bytes. rsyslog accepts 8 KiB by default.
-const CUT_BYTES: usize = 8_000;
+const TRUNCATED_BYTES_MAX: usize = 8_000;
 /// The maximum number of characters per string in a truncated entry.
-const CUT_LETTERS: usize = 200;
+const TRUNCATED_CHARS_MAX: usize = 200;
 
 fn severity(act: &Act) -> u8 {
-    if act.refused.is_some() { REFUSED } else { DONE }
+    if act.refused.is_some() { PRIORITY_REJECTED } else { PRIORITY_SUCCESS }
 }
 
 /// Formats an entry and its JSON as an RFC 5424 line.
@@ -49,22 +49,22 @@ fn host_name(cluster: &str) -> String {
 pub(super) fn send(server: &str, acts: &[(Act, String)], cluster: &str) -> io::Result<()> {
     match acts.is_empty() {
         true => Ok(()),
-        false if server.starts_with('/') => send_here(server, acts),
+        false if server.starts_with('/') => send_local(server, acts),
         false => send_by_tcp(server, acts, cluster),
     }
 }
 
 /// Sends in the format of syslog(3), because rsyslog and journald do not parse RFC 5424 headers on
 /// local sockets.
-fn send_here(socket: &str, acts: &[(Act, String)]) -> io::Result<()> {
+fn send_local(socket: &str, acts: &[(Act, String)]) -> io::Result<()> {
     let server = UnixDatagram::unbound()?;
     server.connect(socket)?;
-    server.set_write_timeout(Some(ANSWERS_WITHIN))?;
+    server.set_write_timeout(Some(IO_TIMEOUT))?;
     for (act, json) in acts {
         let severity = severity(act);
         let send = |json: &str| server.send(format!("<{severity}>quorumcall: {json}").as_bytes());
         match send(json) {
-            Err(error) if is_too_long(&error) => send(&cut(json)?)?,
+            Err(error) if is_too_long(&error) => send(&truncate_entry(json)?)?,
             sent => sent?,
         };
     }
@@ -79,7 +79,7 @@ fn is_too_long(error: &io::Error) -> bool {
 
 /// Truncates an entry and marks it as `cut`: long strings end with `…`, and changes that do not fit
 /// are dropped.
-fn cut(json: &str) -> serde_json::Result<String> {
+fn truncate_entry(json: &str) -> serde_json::Result<String> {
     let mut act: Value = serde_json::from_str(json)?;
     if let Some(fields) = act.as_object_mut() {
         // A shortened entry cannot be verified.
@@ -88,7 +88,7 @@ fn cut(json: &str) -> serde_json::Result<String> {
     shorten(&mut act);
     act["cut"] = true.into();
     let changes = act["changes"].take();
-    let mut room = CUT_BYTES.saturating_sub(act.to_string().len());
+    let mut room = TRUNCATED_BYTES_MAX.saturating_sub(act.to_string().len());
     let fitting = changes.as_array().into_iter().flatten().take_while(|change| {
         let length = change.to_string().len() + 1;
         let fits = length <= room;
@@ -102,7 +102,7 @@ fn cut(json: &str) -> serde_json::Result<String> {
 fn shorten(value: &mut Value) {
     match value {
         Value::String(text) => {
-            if let Some((end, _)) = text.char_indices().nth(CUT_LETTERS) {
+            if let Some((end, _)) = text.char_indices().nth(TRUNCATED_CHARS_MAX) {
                 text.truncate(end);
                 text.push('…');
             }
@@ -122,8 +122,8 @@ fn send_by_tcp(address: &str, acts: &[(Act, String)], cluster: &str) -> io::Resu
         writeln!(lines, "{} {line}", line.len() + 1)?;
     }
     let mut server = connect(address)?;
-    server.set_write_timeout(Some(ANSWERS_WITHIN))?;
-    server.set_read_timeout(Some(ANSWERS_WITHIN))?;
+    server.set_write_timeout(Some(IO_TIMEOUT))?;
+    server.set_read_timeout(Some(IO_TIMEOUT))?;
     server.write_all(&lines)?;
     server.shutdown(Shutdown::Write)?;
     // The server sends nothing, but closes the connection once it has read to the end.
@@ -135,7 +135,7 @@ fn send_by_tcp(address: &str, acts: &[(Act, String)], cluster: &str) -> io::Resu
 fn connect(name: &str) -> io::Result<TcpStream> {
     let mut failure = io::Error::from(io::ErrorKind::NotFound);
     for address in name.to_socket_addrs()? {
-        match TcpStream::connect_timeout(&address, ANSWERS_WITHIN) {
+        match TcpStream::connect_timeout(&address, IO_TIMEOUT) {
             Ok(server) => return Ok(server),
             Err(error) => failure = error,
         }

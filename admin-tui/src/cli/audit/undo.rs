@@ -13,12 +13,12 @@ use super::{Act, Trail, ago, parse_request, parse_since};
 use crate::cli::agent::send_each;
 use crate::cli::consent::{Ask, Consent};
 use crate::cli::flow::{Flow, Proposal, Sent};
-use crate::cli::forecast::{Forecast, uncertain};
+use crate::cli::forecast::{Forecast, preview_caveat};
 use crate::cli::outcome::Outcome;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Freshness, Printed, Table, left, plain, print};
+use crate::output::{Freshness, Printable, Table, left, plain, print};
 use crate::terminal::Terminal;
 
 /// Arguments of `quorumcall audit undo`.
@@ -38,14 +38,14 @@ pub struct AuditUndoArgs {
 #[derive(Debug, Serialize)]
 struct UndoPlan {
     freshness: Freshness,
-    acts: Vec<Undone>,
+    acts: Vec<UndoItem>,
     /// Descriptions of the effects on customers and queues.
     consequences: Vec<String>,
 }
 
 /// A command to undo.
 #[derive(Debug, Serialize)]
-struct Undone {
+struct UndoItem {
     command: &'static str,
     subject: String,
     /// The inverse command line.
@@ -58,7 +58,7 @@ struct Undone {
     back: Command,
 }
 
-impl Undone {
+impl UndoItem {
     /// Plans the undo of `act`, given the `later` entries. Returns `None` if it has no inverse.
     fn of(act: &Act, later: &[Act]) -> Option<Self> {
         let (undo, back) = (act.undo.clone()?, act.back.clone()?);
@@ -79,12 +79,12 @@ impl UndoPlan {
         let Trail { freshness, acts, .. } = trail;
         let is_of_it = |act: &Act| act.request.as_ref().is_some_and(|id| id.starts_with(request));
         let all = acts.iter().enumerate().filter(|(_, act)| is_of_it(act));
-        let undone = all.filter_map(|(at, act)| Undone::of(act, &acts[at + 1..])).collect();
+        let undone = all.filter_map(|(at, act)| UndoItem::of(act, &acts[at + 1..])).collect();
         Self { freshness, acts: undone, consequences: Vec::new() }
     }
 
     /// Returns the commands that can still be undone.
-    fn to_do(&self) -> impl Iterator<Item = &Undone> {
+    fn to_do(&self) -> impl Iterator<Item = &UndoItem> {
         self.acts.iter().filter(|act| act.changed_by.is_none())
     }
 }
@@ -95,7 +95,7 @@ pub(super) fn run(
     terminal: &mut dyn Terminal,
 ) -> Result<Answer, Failure> {
     let AuditUndoArgs { request, since, consent } = args;
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     let read = ReadArgs { linearizable: true };
     let from_ms = ago(&conversation, *since, read)?;
     let trail = Trail::read(&conversation, (from_ms, None), |_| true, usize::MAX, read)?;
@@ -111,7 +111,7 @@ pub(super) fn run(
     }
     let forecast = Forecast::of(&conversation, &commands);
     plan.consequences = forecast.as_ref().map(Forecast::words).unwrap_or_default();
-    plan.consequences.extend(uncertain(forecast.as_ref()));
+    plan.consequences.extend(preview_caveat(forecast.as_ref()));
     let count = commands.len();
     let proposal = Proposal {
         text: plan.table(),
@@ -128,7 +128,7 @@ pub(super) fn run(
         let failure = sent.iter().flatten().find_map(failure);
         let to_do = plan.acts.iter_mut().filter(|act| act.changed_by.is_none());
         for (act, sent) in to_do.zip(sent) {
-            act.outcome = sent.map_or_else(Outcome::not_tried, |sent| sent.outcome());
+            act.outcome = sent.map_or_else(Outcome::skipped, |sent| sent.outcome());
         }
         Ok(failure)
     })
@@ -146,11 +146,11 @@ fn failure(sent: &Sent) -> Option<Failure> {
     })
 }
 
-impl Printed for UndoPlan {
+impl Printable for UndoPlan {
     fn table(&self) -> String {
         let mut table =
-            Table::new([left("ACT"), left("TAKEN BACK BY").of_lists(), left("OUTCOME")]);
-        for Undone { command, subject, undo, changed_by, outcome, .. } in &self.acts {
+            Table::new([left("ACT"), left("TAKEN BACK BY").wrappable(), left("OUTCOME")]);
+        for UndoItem { command, subject, undo, changed_by, outcome, .. } in &self.acts {
             table.row([
                 format!("{command} {subject}").trim_end().to_owned(),
                 undo.strip_prefix("quorumcall ").unwrap_or(undo).to_owned(),

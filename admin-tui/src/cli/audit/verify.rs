@@ -18,7 +18,7 @@ use serde_json::Value;
 use super::line::{Line, hex, json_of};
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Facts, Printed, plain, print};
+use crate::output::{Facts, Printable, plain, print};
 
 /// The longest line: an entry has at most three objects of 128 KiB, each as text and as base64.
 const LINE_BYTES_MAX: u64 = 4 << 20;
@@ -36,7 +36,7 @@ pub struct AuditVerifyArgs {
 
 /// The result of a successful verification.
 #[derive(Debug, Serialize)]
-struct Verified {
+struct VerificationResult {
     /// Entries whose hash and fields were checked.
     verified: u64,
     /// Leading entries that cannot be checked: those that predate the chain, or the first one if its predecessor had expired.
@@ -46,7 +46,7 @@ struct Verified {
     last_hash: String,
 }
 
-impl Printed for Verified {
+impl Printable for VerificationResult {
     fn table(&self) -> String {
         let Self { verified, unverified, first_number: first, last_number: last, last_hash } = self;
         let mut facts = Facts::default();
@@ -69,7 +69,7 @@ impl Printed for Verified {
 
 /// The fields of a line that the chain is recomputed from.
 #[derive(Deserialize)]
-struct Proof {
+struct ChainProof {
     index: u64,
     number: Option<u64>,
     hash: Option<String>,
@@ -124,7 +124,7 @@ impl<'a> Input<'a> {
     }
 
     fn position(&self) -> Option<(Option<u64>, u64)> {
-        let proof: Proof = serde_json::from_slice(json_of(&self.line)?).ok()?;
+        let proof: ChainProof = serde_json::from_slice(json_of(&self.line)?).ok()?;
         Some((proof.number, proof.index))
     }
 }
@@ -149,7 +149,7 @@ impl Chain {
         let json = json_of(line).ok_or_else(malformed)?;
         serde_json::from_slice::<UniqueKeys>(json).map_err(|_| malformed())?;
         let fields: Value = serde_json::from_slice(json).map_err(|_| malformed())?;
-        let proof = Proof::deserialize(&fields).map_err(|_| malformed())?;
+        let proof = ChainProof::deserialize(&fields).map_err(|_| malformed())?;
         let parse = |hash: &str| u128::from_str_radix(hash, 16).map_err(|_| malformed());
         let (Some(number), Some(hash)) = (proof.number, &proof.hash) else {
             // Entries from before feature level 4 come first. Later, only a file that starts over repeats them.
@@ -165,7 +165,7 @@ impl Chain {
         let known = number.checked_sub(1).and_then(|number| self.hashes.get(&number).copied());
         let previous = if number == 1 { Some(0) } else { known.or(stated) };
         let is_new = !self.hashes.contains_key(&number);
-        let sequence = self.follow(link);
+        let sequence = self.append_link(link);
         let (Some(covered), Some(context)) = (&proof.covered, &proof.context) else {
             self.without_proof += 1;
             return sequence;
@@ -190,7 +190,7 @@ impl Chain {
     }
 
     /// Checks that an entry has the next number, and appends it.
-    fn follow(&mut self, link: AuditLink) -> Result<(), String> {
+    fn append_link(&mut self, link: AuditLink) -> Result<(), String> {
         let AuditLink { number, hash } = link;
         let highest = self.hashes.last_key_value().map(|(number, _)| *number);
         let before = self.last_in_file.replace(link).map(|before| before.number);
@@ -296,7 +296,8 @@ pub(super) fn run(options: &Options, args: &AuditVerifyArgs) -> Result<Answer, F
         Some(((first, _), (last, hash))) => {
             let Chain { verified, unverified, .. } = chain;
             let (first_number, last_number, last_hash) = (*first, *last, hex(*hash));
-            let verified = Verified { verified, unverified, first_number, last_number, last_hash };
+            let verified =
+                VerificationResult { verified, unverified, first_number, last_number, last_hash };
             print(&verified, options.output).map(Answer::from)
         }
         None => Err(Failure::new(

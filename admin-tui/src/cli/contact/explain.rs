@@ -13,17 +13,17 @@ use serde::Serialize;
 use super::super::offer::{PastOffer, With};
 use super::record::{Closed, Record};
 use super::{ContactExplainArgs, ContactRow};
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::labels;
 use crate::options::{Options, ReadArgs};
 use crate::output::{
-    Freshness, Printed, Table, ago, ahead, duration, left, one_of, plain, print, time,
+    Freshness, Printable, Table, ago, ahead, duration, left, one_of, plain, print, time,
 };
 
 pub(super) fn run(options: &Options, args: &ContactExplainArgs) -> Result<String, Failure> {
     let contact = &args.contact;
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     let answers =
         conversation.ask(|client| async move { ask(&client, args.read, contact).await })?;
     match answers {
@@ -291,7 +291,7 @@ fn step_text(step: &stored::Step) -> String {
     }
 }
 
-impl Printed for Story {
+impl Printable for Story {
     fn table(&self) -> String {
         let mut text = String::new();
         let mut line = |indent: &str, what: &str| {
@@ -315,7 +315,7 @@ impl Printed for Story {
             );
             line("  ", &kind);
             line("  ", &tr!("arrived {when}", when = ago(*arrived_ms, now_ms)));
-            line("  ", &place_text(*arrived_ms, self.effective_ms));
+            line("  ", &position_text(*arrived_ms, self.effective_ms));
             match (live.ahead, &*self.stage) {
                 (Some(0), _) => line("  ", tr!("nobody waits in an earlier place")),
                 (Some(ahead), _) => {
@@ -403,7 +403,7 @@ impl Printed for Story {
 }
 
 /// Explains a contact's queue position.
-fn place_text(arrived_ms: u64, effective_ms: i64) -> String {
+fn position_text(arrived_ms: u64, effective_ms: i64) -> String {
     let arrived = i64::try_from(arrived_ms).unwrap_or(i64::MAX);
     match u64::try_from(arrived.saturating_sub(effective_ms)) {
         Ok(0) | Err(_) => tr!("its place is by its arrival").into(),
@@ -452,7 +452,7 @@ impl Over {
     }
 }
 
-impl Printed for Over {
+impl Printable for Over {
     fn table(&self) -> String {
         let now_ms = self.freshness.now_ms;
         let ended = match (self.records.first(), &self.closed) {

@@ -7,10 +7,10 @@ use proto::api::v1 as api;
 use serde::Serialize;
 
 use super::ContactRow;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::{Options, ReadArgs};
-use crate::output::{Freshness, Printed, Table, duration, left, print, right};
+use crate::output::{Freshness, Printable, Table, duration, left, print, right};
 use crate::values::{parse_queue, parse_site};
 
 /// Arguments of `quorumcall contact list`.
@@ -24,7 +24,7 @@ pub struct ContactListArgs {
     pub site: Option<SiteId>,
     /// Only contacts in this stage.
     #[arg(long, value_enum)]
-    pub stage: Option<StageWord>,
+    pub stage: Option<StageArg>,
     /// Only contacts whose id contains this text, in any case.
     #[arg(long, value_name = "TEXT", default_value = "")]
     pub text: String,
@@ -41,7 +41,7 @@ pub struct ContactListArgs {
 
 /// Where a contact is in its life.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum StageWord {
+pub enum StageArg {
     /// A callback whose time has not come.
     Scheduled,
     /// Waiting in its place.
@@ -60,7 +60,7 @@ pub enum StageWord {
     WrapUp,
 }
 
-impl StageWord {
+impl StageArg {
     /// Returns the stage's name in the API.
     fn word(self) -> &'static str {
         match self {
@@ -86,7 +86,7 @@ pub(super) fn run(options: &Options, args: &ContactListArgs) -> Result<String, F
         skip: args.skip,
         page_size: args.limit,
     };
-    let answer = Conversation::open(options)?.read(request)?;
+    let answer = ClusterConnection::open(options)?.read(request)?;
     let freshness = Freshness::of(answer.freshness)?;
     let rows = answer.contacts.into_iter();
     let contacts: Vec<_> = rows.map(|row| ContactRow::of(row, freshness.now_ms)).collect();
@@ -105,7 +105,7 @@ struct ContactList {
     next_skip: Option<u64>,
 }
 
-impl Printed for ContactList {
+impl Printable for ContactList {
     fn table(&self) -> String {
         let mut table = Table::new([
             left("CONTACT"),

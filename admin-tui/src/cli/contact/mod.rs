@@ -24,7 +24,7 @@ use crate::terminal::Terminal;
 use crate::values::parse_contact;
 
 pub use list::ContactListArgs;
-pub(in crate::cli) use record::{Attribute, Record, fact_lines};
+pub(in crate::cli) use record::{Attribute, Record, add_multiline_fact};
 pub(in crate::cli) use show::Live;
 pub use steer::{ContactMoveArgs, ContactRemoveArgs};
 

@@ -8,7 +8,7 @@ use prost::Message;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-use super::way::{Moment, still_wrap_up};
+use super::way::{Moment, agents_in_wrap_up};
 use crate::labels;
 use crate::output::{Facts, ago, duration};
 
@@ -42,7 +42,7 @@ pub(super) fn later(said: &Amendment) -> String {
         facts.fact("recording", recording);
     }
     if let Some(notes) = &said.notes {
-        fact_lines(&mut facts, tr!("notes"), notes);
+        add_multiline_fact(&mut facts, tr!("notes"), notes);
     }
     facts.text()
 }
@@ -66,29 +66,29 @@ pub(super) fn attributes(encoded: &[u8]) -> Vec<Attribute> {
 }
 
 /// Adds a fact without translating its name again, which would rename an attribute such as `queue`.
-fn translated_fact(facts: &mut Facts, name: &str, value: &str) {
+fn add_translated_fact(facts: &mut Facts, name: &str, value: &str) {
     Language::English.within(|| {
         facts.fact(name, value);
     });
 }
 
 /// Adds a multi-line text under an already translated name.
-pub(in crate::cli) fn fact_lines(facts: &mut Facts, name: &str, text: &str) {
+pub(in crate::cli) fn add_multiline_fact(facts: &mut Facts, name: &str, text: &str) {
     for (name, line) in iter::once(name).chain(iter::repeat("")).zip(text.lines()) {
-        translated_fact(facts, name, line);
+        add_translated_fact(facts, name, line);
     }
 }
 
 /// Adds a contact's history, one event per line.
-pub(super) fn way_facts(facts: &mut Facts, way: &[Moment]) {
+pub(super) fn add_history_facts(facts: &mut Facts, way: &[Moment]) {
     for (after, what) in way.iter().map(Moment::line) {
-        translated_fact(facts, &tr!("after {duration}", duration = after), what);
+        add_translated_fact(facts, &tr!("after {duration}", duration = after), what);
     }
 }
 
-pub(super) fn attribute_facts(facts: &mut Facts, attributes: &[Attribute]) {
+pub(super) fn add_attribute_facts(facts: &mut Facts, attributes: &[Attribute]) {
     for Attribute { name, value } in attributes {
-        translated_fact(facts, &tr!("attribute {name}", name), value);
+        add_translated_fact(facts, &tr!("attribute {name}", name), value);
     }
 }
 
@@ -187,14 +187,14 @@ impl Record {
             }
         }
         if let Some(notes) = &contact.notes {
-            fact_lines(&mut facts, tr!("notes"), notes);
+            add_multiline_fact(&mut facts, tr!("notes"), notes);
         }
-        attribute_facts(&mut facts, &self.attributes);
-        way_facts(&mut facts, &self.way);
+        add_attribute_facts(&mut facts, &self.attributes);
+        add_history_facts(&mut facts, &self.way);
         let after = duration(contact.closed_ms.saturating_sub(contact.arrived_ms));
-        for agent in still_wrap_up(&self.way) {
+        for agent in agents_in_wrap_up(&self.way) {
             let what = tr!("{agent} still wraps up; reports count all of it", agent);
-            translated_fact(&mut facts, &tr!("after {duration}", duration = after), &what);
+            add_translated_fact(&mut facts, &tr!("after {duration}", duration = after), &what);
         }
         facts
     }

@@ -6,21 +6,21 @@ use proto::api::v1 as api;
 use serde::Serialize;
 
 use super::record::{
-    Attribute, Closed, Record, arrived, attribute_facts, attributes, channel, ended, fact_lines,
-    later, repeats, way_facts,
+    Attribute, Closed, Record, add_attribute_facts, add_history_facts, add_multiline_fact, arrived,
+    attributes, channel, ended, later, repeats,
 };
 use super::way::Moment;
 use super::{ContactRow, ContactShowArgs};
-use crate::cli::find::Hit;
-use crate::conversation::Conversation;
+use crate::cli::find::SearchHit;
+use crate::conversation::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Facts, Freshness, Printed, ago, duration, may_lack, print};
+use crate::output::{Facts, Freshness, Printable, ago, duration, may_lack, print};
 
 pub(super) fn run(options: &Options, args: &ContactShowArgs) -> Result<String, Failure> {
     let ContactShowArgs { contact, read: ReadArgs { linearizable } } = args;
     let ask = api::GetContactRequest { linearizable: *linearizable, contact: contact.to_string() };
-    let answer = Conversation::open(options)?.read(ask)?;
+    let answer = ClusterConnection::open(options)?.read(ask)?;
     let freshness = Freshness::of(answer.freshness)?;
     let live = answer.live.map(|live| Live::of(live, freshness.now_ms));
     let (live, attributes, notes, way) = match live {
@@ -34,7 +34,7 @@ pub(super) fn run(options: &Options, args: &ContactShowArgs) -> Result<String, F
     let is_known =
         |said: &mut Amendment| records.iter().any(|record| repeats(said, &record.contact));
     while amendments.pop_if(is_known).is_some() {}
-    let shown = ContactShown {
+    let shown = ContactDetails {
         live,
         attributes,
         notes,
@@ -79,20 +79,20 @@ impl Live {
     }
 
     /// Converts the contact to a search result.
-    pub(in crate::cli) fn hit(self) -> Hit {
+    pub(in crate::cli) fn hit(self) -> SearchHit {
         let Self { row, attributes, .. } = self;
-        Hit {
+        SearchHit {
             arrived_ms: Some(row.arrived_ms),
             queue: Some(row.now.queue),
             agent: row.with.map(|with| with.agent),
             waited_ms: row.waited_ms,
-            ..Hit::contact(&row.id, row.channel, &attributes).in_state(&row.stage)
+            ..SearchHit::contact(&row.id, row.channel, &attributes).in_state(&row.stage)
         }
     }
 }
 
 #[derive(Debug, Serialize)]
-struct ContactShown {
+struct ContactDetails {
     freshness: Freshness,
     /// The contact's status. `None` if it is not live.
     live: Option<ContactRow>,
@@ -112,7 +112,7 @@ struct ContactShown {
     incomplete: bool,
 }
 
-impl Printed for ContactShown {
+impl Printable for ContactDetails {
     fn table(&self) -> String {
         let now_ms = self.freshness.now_ms;
         let mut parts = Vec::new();
@@ -148,10 +148,10 @@ impl Printed for ContactShown {
                 .fact("failed offers", live.failed_offers.to_string())
                 .fact("transfers", live.transfers.to_string());
             if let Some(notes) = &self.notes {
-                fact_lines(&mut facts, tr!("notes"), notes);
+                add_multiline_fact(&mut facts, tr!("notes"), notes);
             }
-            attribute_facts(&mut facts, &self.attributes);
-            way_facts(&mut facts, &self.way);
+            add_attribute_facts(&mut facts, &self.attributes);
+            add_history_facts(&mut facts, &self.way);
             parts.push(facts.text());
         }
         if let Some(closed) = self.closed.as_ref().filter(|_| self.records.is_empty()) {

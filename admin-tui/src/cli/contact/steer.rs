@@ -15,10 +15,10 @@ use serde::Serialize;
 use super::ContactRow;
 use crate::cli::consent::{Ask, Consent};
 use crate::cli::flow::{Act, Flow};
-use crate::cli::forecast::{Forecast, uncertain};
+use crate::cli::forecast::{Forecast, preview_caveat};
 use crate::cli::plan::{Plan, Precondition, outline};
 use crate::cli::queue::read_queue;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::labels;
 use crate::options::Options;
@@ -59,7 +59,7 @@ pub(super) fn to_queue(
     out: &mut dyn Write,
 ) -> Result<Answer, Failure> {
     let ContactMoveArgs { contact, to, consent } = args;
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     let (freshness, live) = find(&conversation, contact)?;
     let (_, queue) = read_queue(&conversation, true, to)?;
     let command = ContactCommand::Move { contact: contact.clone(), to: to.clone() }.into();
@@ -82,7 +82,7 @@ pub(super) fn remove(
     out: &mut dyn Write,
 ) -> Result<Answer, Failure> {
     let ContactRemoveArgs { contact, consent } = args;
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     let (freshness, live) = find(&conversation, contact)?;
     let command = ContactCommand::Remove { contact: contact.clone() }.into();
     let forecast = Forecast::of(&conversation, [&command]);
@@ -98,7 +98,7 @@ pub(super) fn remove(
 
 /// Reads a live contact.
 fn find(
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     contact: &ContactId,
 ) -> Result<(Freshness, ContactRow), Failure> {
     let ask = api::GetContactRequest { linearizable: true, contact: contact.to_string() };
@@ -187,12 +187,12 @@ impl ContactPlan {
                     holds: false,
                     text: tr!("the queue is closed, and turns such contacts away").into(),
                 }),
-                _ => consequences.extend(uncertain(forecast)),
+                _ => consequences.extend(preview_caveat(forecast)),
             }
         }
         let fate = forecast.and_then(|forecast| forecast.fate(&live.id));
-        consequences.extend(fate.into_iter().flat_map(|fate| moved(fate, &to)));
-        consequences.extend(taken_back(&live));
+        consequences.extend(fate.into_iter().flat_map(|fate| describe_move(fate, &to)));
+        consequences.extend(describe_withdrawn_offer(&live));
         consequences.extend(fate.and_then(|fate| closed(fate, &to)).map(str::to_owned));
         Self {
             freshness,
@@ -210,10 +210,10 @@ impl ContactPlan {
             tr!("the customer is TURNED AWAY, and loses the place").to_owned(),
             tr!("this cannot be undone").to_owned(),
         ];
-        consequences.extend(taken_back(&live));
+        consequences.extend(describe_withdrawn_offer(&live));
         let waits = waits(&live);
         if waits.holds {
-            consequences.extend(uncertain(forecast));
+            consequences.extend(preview_caveat(forecast));
         }
         Self {
             freshness,
@@ -229,7 +229,7 @@ impl ContactPlan {
 
 /// Describes where a moved contact will wait. The supervisor web app uses the same wording
 /// (`gateway/pages/waiting.js`).
-fn moved(fate: &Fate, to: &Destination) -> Vec<String> {
+fn describe_move(fate: &Fate, to: &Destination) -> Vec<String> {
     let Destination { id, waiting, agents, .. } = to;
     let mut all = vec![
         tr!("waits in {queue} with its own arrival", queue = fate.queue),
@@ -267,7 +267,7 @@ fn waits(live: &ContactRow) -> Precondition {
     Precondition { holds, text }
 }
 
-fn taken_back(live: &ContactRow) -> Option<String> {
+fn describe_withdrawn_offer(live: &ContactRow) -> Option<String> {
     let with = live.with.as_ref()?;
     Some(tr!("the offer to {agent} is taken back", agent = with.agent))
 }

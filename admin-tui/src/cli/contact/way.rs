@@ -35,7 +35,7 @@ impl Moment {
 
 /// Returns the agents who, according to the history, transferred the contact and were still in
 /// wrap-up when it closed.
-pub(super) fn still_wrap_up(way: &[Moment]) -> Vec<&str> {
+pub(super) fn agents_in_wrap_up(way: &[Moment]) -> Vec<&str> {
     let mut left: Vec<&str> = Vec::new();
     let (mut last, mut is_passed_on) = (None, false);
     for Moment { told: moment, .. } in way {

@@ -13,7 +13,7 @@ use crate::access::{
 use crate::client_failure::no_identity;
 use crate::failure::{ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Printed, Table, left, print, whole};
+use crate::output::{Printable, Table, left, print, whole};
 use crate::values::parse_context;
 
 /// What to do with contexts.
@@ -40,7 +40,7 @@ pub struct ContextArgs {
 
 impl ContextVerb {
     pub(crate) fn run(&self, options: &Options) -> Result<String, Failure> {
-        let environment = Environment::of_process();
+        let environment = Environment::read_process_env();
         let store = environment.store()?;
         match self {
             Self::Add(args) => add(options, &environment, &store, &args.name),
@@ -51,7 +51,7 @@ impl ContextVerb {
                     Ok(Row { in_use: true, ..row })
                 })?;
                 let mut text = tr!("{name} is in use", name = row.name) + "\n";
-                if let Some(variable) = environment.goes_before() {
+                if let Some(variable) = environment.overriding_variable() {
                     text += &tr!("as long as {variable} is set, it takes precedence", variable);
                     text.push('\n');
                 }
@@ -154,7 +154,7 @@ struct Told {
     text: String,
 }
 
-impl Printed for Told {
+impl Printable for Told {
     fn table(&self) -> String {
         self.text.clone()
     }
@@ -165,7 +165,7 @@ struct ContextList {
     contexts: Vec<Row>,
 }
 
-impl Printed for ContextList {
+impl Printable for ContextList {
     fn table(&self) -> String {
         let mut table =
             Table::new([left("IN USE"), left("CONTEXT"), whole("IDENTITY"), whole("ENDPOINTS")]);

@@ -11,7 +11,7 @@ fn options(args: &[&str]) -> Options {
 }
 
 fn store_in(folder: &std::path::Path) -> Store {
-    Store::in_folder(folder.join("quorumcall"))
+    Store::in_dir(folder.join("quorumcall"))
 }
 
 /// Creates two contexts, with `here` as the current context.

@@ -16,7 +16,7 @@ use crate::cli::flow::{Flow, Proposal, Sent};
 use crate::cli::outcome::Outcome;
 use crate::cli::part::{Part, keep_stdout_for_data};
 use crate::cli::plan::{Plan, Report, outline};
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::{Freshness, plain};
@@ -38,7 +38,7 @@ pub struct CustomerEraseArgs {
 }
 
 /// The maximum number of live contacts named in a human-readable plan.
-const LIVE_NAMED: usize = 10;
+const LIVE_LISTED_MAX: usize = 10;
 
 #[derive(Debug, Serialize)]
 struct ErasePlan {
@@ -109,7 +109,7 @@ pub(super) fn run(
     out: &mut dyn Write,
 ) -> Result<Answer, Failure> {
     let CustomerEraseArgs { customer, erased, consent } = args;
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     let read = ReadArgs { linearizable: true };
     let wanted = api::ListRecordsRequest { live: true, ..api::ListRecordsRequest::default() };
     let records = super::records(&conversation, customer, usize::MAX, read, wanted)?;
@@ -117,11 +117,11 @@ pub(super) fn run(
     let live: Vec<_> = records.live.iter().map(|contact| contact.id.clone()).collect();
     let is_unknown = records.contacts.is_empty() && records.live.is_empty();
     let alike = match is_unknown {
-        true => super::numbers_like(&conversation, customer, read)?,
+        true => super::similar_numbers(&conversation, customer, read)?,
         false => Vec::new(),
     };
     let then = match is_unknown {
-        true => super::nothing_recorded(&alike),
+        true => super::no_records_advice(&alike),
         false => tr!("reports keep their numbers, without these contacts behind them").to_owned(),
     };
     // A customer without records may still be in backups, so that alone does not block erasure. But
@@ -145,7 +145,8 @@ pub(super) fn run(
              name are KEPT, and so are damaged files")
     });
     consequences.extend(lacking.map(str::to_owned));
-    let (callbacks, others): (Vec<_>, Vec<_>) = records.live.iter().partition(|it| is_due(it));
+    let (callbacks, others): (Vec<_>, Vec<_>) =
+        records.live.iter().partition(|it| is_pending_callback(it));
     consequences.extend(
         named(&callbacks).map(|contacts| tr!("callbacks that are not made: {contacts}", contacts)),
     );
@@ -190,7 +191,7 @@ pub(super) fn run(
         report.outcome = sent.outcome();
         let failure = sent.failure(&report.plan);
         let Some(part) = part.filter(|_| failure.is_none()) else { return Ok(failure) };
-        let kept = keep(&conversation, part).map_err(|failure| Failure {
+        let kept = write_erasure_list(&conversation, part).map_err(|failure| Failure {
             remedy: tr!(
                 "the customer is erased: write what `quorumcall customer erased` prints into a \
                  file outside the cluster"
@@ -208,22 +209,23 @@ pub(super) fn run(
 }
 
 /// Returns whether the contact is a callback that has not reached the customer yet.
-fn is_due(live: &api::ContactStatus) -> bool {
+fn is_pending_callback(live: &api::ContactStatus) -> bool {
     let is_reached = ["connected", "held", "wrap-up"].contains(&live.stage.as_str());
     live.channel() == Channel::Callback && live.waits_as.is_none() && !is_reached
 }
 
-/// Lists the ids of up to `LIVE_NAMED` contacts. Returns `None` if there are none.
+/// Lists the ids of up to `LIVE_LISTED_MAX` contacts. Returns `None` if there are none.
 fn named(contacts: &[&api::ContactStatus]) -> Option<String> {
-    let mut named: Vec<_> = contacts.iter().take(LIVE_NAMED).map(|it| it.id.as_str()).collect();
-    if contacts.len() > LIVE_NAMED {
+    let mut named: Vec<_> =
+        contacts.iter().take(LIVE_LISTED_MAX).map(|it| it.id.as_str()).collect();
+    if contacts.len() > LIVE_LISTED_MAX {
         named.push("…");
     }
     (!named.is_empty()).then(|| named.join(", "))
 }
 
 /// Writes the list of all erased customers.
-fn keep(conversation: &Conversation, mut file: Part) -> Result<(), Failure> {
+fn write_erasure_list(conversation: &ClusterConnection, mut file: Part) -> Result<(), Failure> {
     let list = all(conversation, ReadArgs { linearizable: true })?;
     file.write(list.to_string().as_bytes())?;
     file.publish()

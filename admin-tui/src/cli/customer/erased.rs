@@ -10,11 +10,11 @@ use proto::api::v1 as api;
 use proto::erased::{ErasedList, hashed};
 use serde::Serialize;
 
-use crate::cli::audit::{Act, acts_of};
-use crate::conversation::Conversation;
+use crate::cli::audit::{Act, audit_entries_at};
+use crate::conversation::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::{Options, ReadArgs};
-use crate::output::{Facts, Printed, incomplete, may_lack, print, time};
+use crate::output::{Facts, Printable, incomplete, may_lack, print, time};
 use crate::values::parse_customer;
 
 /// Arguments of `quorumcall customer erased`.
@@ -29,16 +29,16 @@ pub struct CustomerErasedArgs {
 }
 
 pub(super) fn run(options: &Options, args: &CustomerErasedArgs) -> Result<String, Failure> {
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     match &args.proof {
-        Some(customer) => print(&Proof::find(&conversation, customer)?, options.output),
-        None => print(&Erased::of(all(&conversation, args.read)?), options.output),
+        Some(customer) => print(&ErasureProof::find(&conversation, customer)?, options.output),
+        None => print(&ErasureList::of(all(&conversation, args.read)?), options.output),
     }
 }
 
 /// All erased customers.
 #[derive(Serialize)]
-struct Erased {
+struct ErasureList {
     /// The hash key, as 32 hex digits. `None` if no customer has been erased.
     key: Option<String>,
     /// The customers' hashes, as 32 hex digits each.
@@ -49,7 +49,7 @@ struct Erased {
     list: ErasedList,
 }
 
-impl Erased {
+impl ErasureList {
     fn of(list: ErasedList) -> Self {
         Self {
             key: list.key.map(hex),
@@ -60,7 +60,7 @@ impl Erased {
     }
 }
 
-impl Printed for Erased {
+impl Printable for ErasureList {
     fn table(&self) -> String {
         self.list.to_string()
     }
@@ -68,7 +68,7 @@ impl Printed for Erased {
 
 /// The proof that a customer was erased.
 #[derive(Serialize)]
-struct Proof {
+struct ErasureProof {
     /// The hash that identifies the customer in the audit log and the erasure list.
     customer: String,
     /// The log index of the most recent erasure.
@@ -79,8 +79,8 @@ struct Proof {
     incomplete: bool,
 }
 
-impl Proof {
-    fn find(conversation: &Conversation, name: &str) -> Result<Self, Failure> {
+impl ErasureProof {
+    fn find(conversation: &ClusterConnection, name: &str) -> Result<Self, Failure> {
         // A lagging node may not have applied the erasure yet.
         let list = all(conversation, ReadArgs { linearizable: true })?;
         let hashes = list
@@ -100,7 +100,7 @@ impl Proof {
             )
         })?;
         let customer = hex(hash);
-        let (acts, incomplete) = acts_of(conversation, index)?;
+        let (acts, incomplete) = audit_entries_at(conversation, index)?;
         // A restore erases many customers in one entry.
         let is_theirs = |act: &Act| act.subject.split(", ").any(|erased| erased == customer);
         let act = acts.into_iter().find(is_theirs);
@@ -109,7 +109,7 @@ impl Proof {
     }
 }
 
-impl Printed for Proof {
+impl Printable for ErasureProof {
     fn table(&self) -> String {
         let mut facts = Facts::default();
         match &self.act {
@@ -137,7 +137,7 @@ fn hex(number: u128) -> String {
 }
 
 /// Reads the complete erasure list.
-pub(super) fn all(conversation: &Conversation, args: ReadArgs) -> Result<ErasedList, Failure> {
+pub(super) fn all(conversation: &ClusterConnection, args: ReadArgs) -> Result<ErasedList, Failure> {
     let mut list = ErasedList::default();
     let mut after = None;
     loop {

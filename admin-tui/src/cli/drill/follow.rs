@@ -9,21 +9,21 @@ use language::{received, tr};
 use proto::api::v1 as api;
 use tokio::time::{Instant, sleep};
 
-use super::report::{Aborted, DrillTold};
-use crate::conversation::Conversation;
+use super::report::{Aborted, DrillSummary};
+use crate::conversation::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::output::{duration, incomplete, plain};
 use crate::stop::Stop;
 use crate::terminal::Terminal;
 
 /// The polling interval.
-const ASK_EVERY: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// The timeout for requests to the remaining nodes.
 const PATIENCE: Duration = Duration::from_secs(2);
 
 /// Creates a client for the nodes outside `site`.
 pub(super) fn others(
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     cluster: &api::ClusterStatus,
     site: &str,
 ) -> Result<Client, Failure> {
@@ -87,7 +87,7 @@ pub(super) async fn until_over(
                 let report = answer.drill.clone();
                 let report =
                     report.ok_or_else(|| incomplete(tr!("does not describe the drill")))?;
-                let told = DrillTold::of(report, None)?;
+                let told = DrillSummary::of(report, None)?;
                 if told.phase == "over" {
                     return Ok(Followed { answer, seen_ms: longest.as_millis() as u64 });
                 }
@@ -105,14 +105,14 @@ pub(super) async fn until_over(
         tokio::select! {
             biased;
             () = stop.asked() => return Err(interrupted(drill)),
-            () = sleep(ASK_EVERY) => {}
+            () = sleep(POLL_INTERVAL) => {}
         }
     }
 }
 
 /// Describes the drill's progress. Omits the elapsed time, which would print a new line every
 /// second.
-fn progress(told: &DrillTold) -> String {
+fn progress(told: &DrillSummary) -> String {
     let since = |at: u64| duration(at.saturating_sub(told.times.fault_ms));
     let times = &told.times;
     let site = &told.site;

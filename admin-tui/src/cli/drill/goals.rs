@@ -11,13 +11,13 @@ use crate::output::duration;
 pub(crate) const OFFER_GOALS_MS: [(&str, u64); 3] =
     [("city", 800), ("metro", 1_300), ("wan", 4_000)];
 /// A site is declared lost after 3 s without a response, on one of the leader's next heartbeats.
-const LOST_MS: u64 = 4_000;
+const DETECTION_GOAL_MS: u64 = 4_000;
 /// The detection target after an election: the new leader counts from the start of its term.
-const LOST_AFTER_ELECTION_MS: u64 = 6_000;
+const ELECTION_DETECTION_GOAL_MS: u64 = 6_000;
 
 /// Returns the time within which a site must be declared lost.
-pub(crate) fn lost_goal_ms(has_new_leader: bool) -> u64 {
-    if has_new_leader { LOST_AFTER_ELECTION_MS } else { LOST_MS }
+pub(crate) fn detection_goal_ms(has_new_leader: bool) -> u64 {
+    if has_new_leader { ELECTION_DETECTION_GOAL_MS } else { DETECTION_GOAL_MS }
 }
 
 /// A target for one of a drill's timings.
@@ -41,7 +41,7 @@ impl Goal {
             Some(at) => Some(at.saturating_sub(times.fault_ms) <= limit_ms),
             None => is_over.then_some(false),
         };
-        let lost_ms = lost_goal_ms(times.leader.is_some());
+        let lost_ms = detection_goal_ms(times.leader.is_some());
         let lost = Self {
             time: "detected_ms",
             profile: None,

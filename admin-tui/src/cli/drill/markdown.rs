@@ -4,11 +4,11 @@ use language::{in_context, received, text, tr};
 
 use super::Watched;
 use super::goals::verdict;
-use super::report::{Aborted, DrillTold, Island, Leader, Log, MovedOffer, Times};
-use crate::cli::status::GivenBackRow;
+use super::report::{Aborted, DrillSummary, Island, Leader, Log, MovedOffer, Times};
+use crate::cli::status::MergeRow;
 use crate::output::{QueueCounters, duration, percent, plain, time};
 
-pub(super) fn markdown(drill: &DrillTold) -> String {
+pub(super) fn markdown(drill: &DrillSummary) -> String {
     let mut report = String::new();
     let mut line = |words: &str| {
         report.push_str(&plain(words));
@@ -43,7 +43,7 @@ pub(super) fn markdown(drill: &DrillTold) -> String {
     line("");
     line(tr!("| what | when | after the fault | goal | verdict |"));
     line("|---|---|---|---|---|");
-    for (what, at, name) in moments(&drill.times) {
+    for (what, at, name) in milestones(&drill.times) {
         let [goal, verdict] = verdict(&drill.goals, name);
         line(&match at {
             Some(at) => {
@@ -66,7 +66,7 @@ pub(super) fn markdown(drill: &DrillTold) -> String {
         let gap = duration(*gap_ms);
         line(&tr!("- Nobody could be heard for {gap}, before the new leader", gap));
     }
-    line(&seen(drill));
+    line(&describe_observed_outage(drill));
     line(&tr!("- Acknowledged operations lost: {lost}", lost = lost(drill)));
     line("");
     line(tr!("## Work that moved"));
@@ -88,7 +88,7 @@ pub(super) fn markdown(drill: &DrillTold) -> String {
         line("");
         line(&tr!("## What {site} did alone", site = drill.site));
         line("");
-        for words in alone(drill, island) {
+        for words in describe_island(drill, island) {
             line(&words);
         }
     }
@@ -98,9 +98,9 @@ pub(super) fn markdown(drill: &DrillTold) -> String {
     line(tr!("| | offered | answered | in target | abandoned | service level | longest wait |"));
     line("|---|---|---|---|---|---|---|");
     let service = &drill.service;
-    line(&counted(in_context("drill: before"), &service.before));
-    line(&counted(in_context("drill: during"), &service.during));
-    line(&counted(in_context("drill: after"), &service.after));
+    line(&format_counters(in_context("drill: before"), &service.before));
+    line(&format_counters(in_context("drill: during"), &service.during));
+    line(&format_counters(in_context("drill: after"), &service.after));
     line("");
     line(tr!("## Deviations"));
     line("");
@@ -114,7 +114,7 @@ pub(super) fn markdown(drill: &DrillTold) -> String {
 }
 
 /// Describes the outage as observed by this terminal.
-fn seen(drill: &DrillTold) -> String {
+fn describe_observed_outage(drill: &DrillSummary) -> String {
     if let Some(ms) = drill.recovery.seen_by_this_terminal_ms {
         return tr!(
             "- Seen by this terminal: no node of another city answered for {silent} at the longest",
@@ -135,9 +135,9 @@ fn seen(drill: &DrillTold) -> String {
 }
 
 /// Describes what a partitioned site did in island mode.
-fn alone(drill: &DrillTold, island: &Island) -> Vec<String> {
+fn describe_island(drill: &DrillSummary, island: &Island) -> Vec<String> {
     let mut all = Vec::new();
-    for GivenBackRow { began_ms, at_ms, whole, closed, live, .. } in &island.given_back {
+    for MergeRow { began_ms, at_ms, whole, closed, live, .. } in &island.given_back {
         let since = |at: u64| duration(at.saturating_sub(drill.times.fault_ms));
         all.push(tr!(
             "- It served its own callers from {from} after the fault on",
@@ -165,7 +165,7 @@ fn alone(drill: &DrillTold, island: &Island) -> Vec<String> {
     all
 }
 
-fn stops(drill: &DrillTold) -> String {
+fn stops(drill: &DrillSummary) -> String {
     let mut all = vec![tr!("when another voter or city does not answer").to_owned()];
     if let Some(ms) = drill.abort_if.longest_wait_ms {
         all.push(tr!("when somebody waits for longer than {wait}", wait = duration(ms)));
@@ -177,7 +177,7 @@ fn stops(drill: &DrillTold) -> String {
 }
 
 /// Returns each milestone's label, time and target name. The name is empty if there is no target.
-fn moments(times: &Times) -> [(String, Option<u64>, &'static str); 10] {
+fn milestones(times: &Times) -> [(String, Option<u64>, &'static str); 10] {
     let (leader, led) = match &times.leader {
         Some(Leader { node, site, at_ms, .. }) => {
             (tr!("another leader: node {node} ({site})", node, site), Some(*at_ms))
@@ -205,7 +205,7 @@ fn moments(times: &Times) -> [(String, Option<u64>, &'static str); 10] {
     ]
 }
 
-fn lost(drill: &DrillTold) -> String {
+fn lost(drill: &DrillSummary) -> String {
     let log =
         |log: &Log| tr!("node {node}: {verdict}", node = log.node, verdict = text(log.verdict));
     let logs: Vec<String> = drill.logs.iter().map(log).collect();
@@ -223,7 +223,7 @@ fn lost(drill: &DrillTold) -> String {
     }
 }
 
-fn counted(what: &str, counters: &QueueCounters) -> String {
+fn format_counters(what: &str, counters: &QueueCounters) -> String {
     let sums = counters.sums();
     let level = percent(sums.service_level().negative);
     format!(

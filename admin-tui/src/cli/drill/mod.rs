@@ -26,18 +26,18 @@ use acd::time::Millis;
 use clap::{Args, Subcommand};
 use language::tr;
 use proto::api::v1 as api;
-use report::{DrillTold, Report};
+use report::{DrillSummary, Report};
 use serde::Serialize;
 
-pub(crate) use self::goals::{OFFER_GOALS_MS, lost_goal_ms};
+pub(crate) use self::goals::{OFFER_GOALS_MS, detection_goal_ms};
 use super::consent::{Ask, Consent, no_reason};
 use super::effect::Effect;
 use super::flow::{Flow, Proposal, Sent};
 use super::outcome::Outcome;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Freshness, Printed, Table, duration, incomplete, left, print, right, time};
+use crate::output::{Freshness, Printable, Table, duration, incomplete, left, print, right, time};
 use crate::terminal::Terminal;
 use crate::values::{parse_reason, parse_site, parse_span};
 
@@ -176,7 +176,7 @@ impl DrillVerb {
         out: &mut dyn Write,
     ) -> Result<Answer, Failure> {
         match self {
-            Self::Run(DrillRun::SiteLoss(args)) => run::site_loss(options, args, terminal, out),
+            Self::Run(DrillRun::SiteLoss(args)) => run::run_site_loss(options, args, terminal, out),
             Self::List(read) => list(options, *read).map(Answer::from),
             Self::Show(args) => show(options, args).map(Answer::from),
             Self::Abort(args) => abort(options, args, terminal, out),
@@ -185,7 +185,7 @@ impl DrillVerb {
 }
 
 pub(crate) fn drill_report(
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     drill: u64,
 ) -> Result<api::DrillReport, Failure> {
     let answer = conversation.read(api::GetDrillRequest { linearizable: false, drill })?;
@@ -208,32 +208,34 @@ pub struct Watched {
 fn show(options: &Options, args: &DrillShowArgs) -> Result<String, Failure> {
     let DrillShowArgs { drill, read: ReadArgs { linearizable } } = *args;
     let ask = api::GetDrillRequest { linearizable, drill };
-    let mut report = Report::of(Conversation::open(options)?.read(ask)?, None)?;
+    let mut report = Report::of(ClusterConnection::open(options)?.read(ask)?, None)?;
     report.drill.watched = options.watched.filter(|watched| watched.drill == report.drill.id);
     print(&report, options.output)
 }
 
 /// Returns the most recent drills, oldest first.
-pub(crate) fn last_drills(conversation: &Conversation) -> Result<Vec<api::DrillReport>, Failure> {
+pub(crate) fn last_drills(
+    conversation: &ClusterConnection,
+) -> Result<Vec<api::DrillReport>, Failure> {
     Ok(conversation.read(api::ListDrillsRequest { linearizable: false })?.drills)
 }
 
 #[derive(Debug, Serialize)]
 struct DrillList {
     freshness: Freshness,
-    drills: Vec<DrillTold>,
+    drills: Vec<DrillSummary>,
 }
 
 fn list(options: &Options, read: ReadArgs) -> Result<String, Failure> {
     let ask = api::ListDrillsRequest { linearizable: read.linearizable };
-    let answer = Conversation::open(options)?.read(ask)?;
+    let answer = ClusterConnection::open(options)?.read(ask)?;
     let freshness = Freshness::of(answer.freshness)?;
-    let drills = answer.drills.into_iter().map(|drill| DrillTold::of(drill, None));
+    let drills = answer.drills.into_iter().map(|drill| DrillSummary::of(drill, None));
     let list = DrillList { freshness, drills: drills.collect::<Result<_, _>>()? };
     print(&list, options.output)
 }
 
-impl Printed for DrillList {
+impl Printable for DrillList {
     fn table(&self) -> String {
         let mut table = Table::new([
             right("DRILL"),
@@ -249,7 +251,7 @@ impl Printed for DrillList {
                 drill.id.to_string(),
                 drill.site.clone(),
                 time(drill.times.fault_ms),
-                duration(drill.lasted_ms()),
+                duration(drill.elapsed_ms()),
                 drill.state_text(),
                 drill.by.clone(),
                 drill.objective.clone().unwrap_or_default(),
@@ -260,12 +262,12 @@ impl Printed for DrillList {
 }
 
 #[derive(Debug, Serialize)]
-struct Abortion {
+struct AbortResult {
     drill: u64,
     outcome: Outcome,
 }
 
-impl Printed for Abortion {
+impl Printable for AbortResult {
     fn table(&self) -> String {
         let (drill, outcome) = (self.drill, self.outcome.words());
         format!("{}\n", tr!("drill abort {drill}: {outcome}", drill, outcome))
@@ -279,11 +281,11 @@ fn abort(
     out: &mut dyn Write,
 ) -> Result<Answer, Failure> {
     let DrillAbortArgs { drill, consent } = args;
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     let answer = conversation.read(api::GetDrillRequest { linearizable: true, drill: *drill })?;
     let now_ms = answer.freshness.as_ref().map_or(0, |freshness| freshness.now_ms);
     let told = answer.drill.ok_or_else(|| incomplete(tr!("does not describe the drill")))?;
-    let told = DrillTold::of(told, None)?;
+    let told = DrillSummary::of(told, None)?;
     if told.phase != "failing" {
         return Err(Failure::new(
             ErrorCode::Precondition,
@@ -292,7 +294,7 @@ fn abort(
             tr!("`quorumcall drill show {drill}` tells how far it is", drill),
         ));
     }
-    let planned = Abortion { drill: *drill, outcome: Outcome::planned() };
+    let planned = AbortResult { drill: *drill, outcome: Outcome::planned() };
     let text = format!(
         "{}\n{}\n",
         tr!(

@@ -5,11 +5,11 @@ use language::{fixed, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 
-use super::run::Aim;
+use super::run::DrillObjective;
 use super::{Rule, SiteLossArgs};
-use crate::cli::forecast::{Forecast, uncertain};
+use crate::cli::forecast::{Forecast, preview_caveat};
 use crate::cli::plan::{Plan, Precondition, outline};
-use crate::cli::site::{Compared, Impact, load};
+use crate::cli::site::{Impact, ImpactScenario, load};
 use crate::failure::{ErrorCode, Failure};
 use crate::labels;
 use crate::output::{Facts, Freshness, duration, plain};
@@ -38,7 +38,7 @@ impl SiteLossPlan {
     /// Plans the drill from the current state. `loss` is the preview of losing the site.
     pub(super) fn new(
         args: &SiteLossArgs,
-        aim: &Aim,
+        aim: &DrillObjective,
         freshness: Freshness,
         impact: Impact,
         cluster: &api::ClusterStatus,
@@ -67,7 +67,7 @@ impl Plan for SiteLossPlan {
 
     fn obstacle(&self) -> Option<Failure> {
         let first = self.preconditions.iter().find(|p| !p.holds)?;
-        let remedy = match self.impact.quorum.two_cities() {
+        let remedy = match self.impact.quorum.two_sites_warning() {
             Some(why) if !self.impact.quorum.kept => why,
             _ => tr!("docs/drills.md says what a drill needs").into(),
         };
@@ -83,7 +83,7 @@ impl Plan for SiteLossPlan {
         let (site, time) = (&self.site, duration(self.duration_ms));
         let outline = outline(&self.preconditions, &self.consequences);
         let mut facts = Facts::default();
-        self.impact.tell(&mut facts, Compared::Without);
+        self.impact.tell(&mut facts, ImpactScenario::WithoutSite);
         let title = match self.island {
             true => tr!("plan: drill: cut {site} off for {time}", site, time),
             false => tr!("plan: drill: lose {site} for {time}", site, time),
@@ -91,7 +91,7 @@ impl Plan for SiteLossPlan {
         format!(
             "{title}\n{outline}\n{}\n{}\n{}",
             facts.text(),
-            self.impact.table(Compared::Without),
+            self.impact.table(ImpactScenario::WithoutSite),
             self.freshness.line()
         )
     }
@@ -156,7 +156,7 @@ fn preconditions(
 
 /// Returns the precondition that the site enters island mode within the drill's duration, or `None`
 /// if none of its nodes responded.
-pub(super) fn serves_itself(
+pub(super) fn island_precondition(
     site: &str,
     Millis(span): Millis,
     told: Vec<(String, api::GetIslandResponse)>,
@@ -210,7 +210,7 @@ fn consequences(
             tr!("the leader is there: another city elects one; until then nothing is written");
         all.push(leader.into());
     }
-    all.push(impact.unreachable_words());
+    all.push(impact.describe_unreachable());
     let offers = tr!(
         "{offered} offer goes back to its place" | "{offered} offers go back to their places",
         offered = impact.offered
@@ -221,8 +221,8 @@ fn consequences(
         talking = impact.talking
     );
     all.push(format!("{offers}; {conversations}"));
-    all.extend(loss.and_then(Forecast::stranded_words));
-    all.extend(uncertain(loss));
+    all.extend(loss.and_then(Forecast::describe_stranded));
+    all.extend(preview_caveat(loss));
     all.push(tr!("load of the remaining agents: {load}", load = load(impact.load_then)));
     all.push(tr!("it is aborted when another voter or city does not answer").into());
     for rule in &args.abort_if {

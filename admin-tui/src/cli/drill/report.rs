@@ -7,19 +7,19 @@ use serde::Serialize;
 
 use super::goals::Goal;
 use super::{Watched, markdown};
-use crate::cli::status::GivenBackRow;
+use crate::cli::status::MergeRow;
 use crate::failure::Failure;
-use crate::output::{Freshness, Printed, QueueCounters, incomplete};
+use crate::output::{Freshness, Printable, QueueCounters, incomplete};
 
 /// A drill report and its freshness.
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Report {
     pub freshness: Freshness,
-    pub drill: DrillTold,
+    pub drill: DrillSummary,
 }
 
 #[derive(Clone, Debug, Serialize)]
-pub(super) struct DrillTold {
+pub(super) struct DrillSummary {
     pub id: u64,
     /// `failing`, `recovering` or `over`.
     pub phase: String,
@@ -156,7 +156,7 @@ pub(super) struct Moved {
 #[derive(Clone, Debug, Serialize)]
 pub(super) struct Island {
     /// The merges, one for each period in island mode.
-    pub given_back: Vec<GivenBackRow>,
+    pub given_back: Vec<MergeRow>,
     /// Contacts that permanently lost their agent or ingress.
     pub parted: u32,
 }
@@ -177,11 +177,11 @@ impl Report {
     pub(super) fn of(answer: api::GetDrillResponse, seen_ms: Option<u64>) -> Result<Self, Failure> {
         let freshness = Freshness::of(answer.freshness)?;
         let drill = answer.drill.ok_or_else(|| incomplete(tr!("does not describe the drill")))?;
-        Ok(Self { freshness, drill: DrillTold::of(drill, seen_ms)? })
+        Ok(Self { freshness, drill: DrillSummary::of(drill, seen_ms)? })
     }
 }
 
-impl DrillTold {
+impl DrillSummary {
     pub(super) fn of(report: api::DrillReport, seen_ms: Option<u64>) -> Result<Self, Failure> {
         let api::DrillReport { drill, phase, deviations, islands } = report;
         let drill = drill.ok_or_else(|| incomplete(tr!("does not say what was measured")))?;
@@ -228,7 +228,7 @@ impl DrillTold {
             },
             accepted_load: plan.overload,
             island: drill.island.then(|| Island {
-                given_back: islands.into_iter().map(GivenBackRow::of).collect(),
+                given_back: islands.into_iter().map(MergeRow::of).collect(),
                 parted: drill.parted,
             }),
             aborted: drill.aborted.map(|stored::drill::Aborted { at_ms, by, why }| Aborted {
@@ -265,13 +265,13 @@ impl DrillTold {
     }
 
     /// Returns the actual duration of the failure, or the planned duration if it is still running.
-    pub(super) fn lasted_ms(&self) -> u64 {
+    pub(super) fn elapsed_ms(&self) -> u64 {
         let until = self.times.failure_over_ms.unwrap_or(self.times.until_ms);
         until.saturating_sub(self.times.fault_ms)
     }
 
     /// Returns a short English description of the state.
-    pub(super) fn state_words(&self) -> &str {
+    pub(super) fn state_description(&self) -> &str {
         match (self.phase.as_str(), &self.aborted) {
             ("over", Some(_)) => "aborted",
             ("recovering", Some(_)) => "aborted, recovering",
@@ -281,7 +281,7 @@ impl DrillTold {
 
     /// Returns the localised state.
     pub(super) fn state_text(&self) -> String {
-        language::text(self.state_words()).into_owned()
+        language::text(self.state_description()).into_owned()
     }
 }
 
@@ -308,7 +308,7 @@ impl Log {
     }
 }
 
-impl Printed for Report {
+impl Printable for Report {
     /// Markdown is readable on a terminal too.
     fn table(&self) -> String {
         format!("{}\n{}", markdown::markdown(&self.drill), self.freshness.line())

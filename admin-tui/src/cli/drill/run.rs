@@ -13,8 +13,8 @@ use language::{received, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 
-use super::plan::{SiteLossPlan, serves_itself};
-use super::report::{DrillTold, Report};
+use super::plan::{SiteLossPlan, island_precondition};
+use super::report::{DrillSummary, Report};
 use super::{SiteLossArgs, follow, markdown, parse_drill_span, stop_rule};
 use crate::access::addresses;
 use crate::cli::consent::{Ask, unasked};
@@ -23,16 +23,16 @@ use crate::cli::forecast::Forecast;
 use crate::cli::outcome::Outcome;
 use crate::cli::plan::{Plan, stale};
 use crate::cli::site::read_impact;
-use crate::cli::status::{ANSWER_WITHIN, cluster_now};
-use crate::conversation::Conversation;
+use crate::cli::status::{ANSWER_WITHIN, read_cluster_linearizable};
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Printed, plain};
+use crate::output::{Printable, plain};
 use crate::terminal::Terminal;
 use crate::values::parse_reason;
 
 /// The default duration.
-const USUAL: Millis = Millis::minutes(2);
+const DEFAULT_DURATION: Millis = Millis::minutes(2);
 
 /// A plan, its outcome, and the report if the command waited for it.
 #[derive(Debug, Serialize)]
@@ -42,10 +42,10 @@ struct Run {
     /// The drill's id. `None` if it did not start or the outcome is unknown.
     id: Option<u64>,
     /// The report. `None` if the command did not wait.
-    drill: Option<DrillTold>,
+    drill: Option<DrillSummary>,
 }
 
-impl Printed for Run {
+impl Printable for Run {
     fn table(&self) -> String {
         match (&self.drill, self.id) {
             (Some(drill), _) => markdown::markdown(drill),
@@ -64,12 +64,12 @@ impl Printed for Run {
 }
 
 /// A drill's duration and objective.
-pub(super) struct Aim {
+pub(super) struct DrillObjective {
     pub duration: Millis,
     pub objective: Option<Label>,
 }
 
-impl Aim {
+impl DrillObjective {
     /// Prompts for the values missing from the command line.
     fn of(args: &SiteLossArgs, terminal: &mut dyn Terminal) -> Result<Self, Failure> {
         let (mut duration, mut objective) = (args.duration, args.objective.clone());
@@ -83,7 +83,7 @@ impl Aim {
                 objective = answer(terminal, question, parse_reason)?;
             }
         }
-        Ok(Self { duration: duration.unwrap_or(USUAL), objective })
+        Ok(Self { duration: duration.unwrap_or(DEFAULT_DURATION), objective })
     }
 }
 
@@ -105,17 +105,17 @@ fn answer<T>(
 }
 
 /// Plans, confirms, starts and follows a drill.
-pub(super) fn site_loss(
+pub(super) fn run_site_loss(
     options: &Options,
     args: &SiteLossArgs,
     terminal: &mut dyn Terminal,
     out: &mut dyn Write,
 ) -> Result<Answer, Failure> {
     let SiteLossArgs { site, consent, .. } = args;
-    let aim = Aim::of(args, terminal)?;
-    let conversation = Conversation::open(options)?;
+    let aim = DrillObjective::of(args, terminal)?;
+    let conversation = ClusterConnection::open(options)?;
     let (freshness, impact) = read_impact(&conversation, site, true)?;
-    let cluster = cluster_now(&conversation)?;
+    let cluster = read_cluster_linearizable(&conversation)?;
     let lost = SiteCommand::DeclareLost { site: site.clone(), expected: None };
     // A user who may start a drill is not necessarily allowed to declare a site lost.
     let loss = Forecast::of(&conversation, [&lost.into()]).filter(|it| it.refusal().is_none());
@@ -123,11 +123,11 @@ pub(super) fn site_loss(
     if args.island {
         let told = conversation
             .ask(|client| async move { Ok::<_, Failure>(client.islands(ANSWER_WITHIN).await) })?;
-        plan.preconditions.extend(serves_itself(site.as_str(), aim.duration, told));
+        plan.preconditions.extend(island_precondition(site.as_str(), aim.duration, told));
     }
     let stale = stale(&tr!("site {site}", site), plan.revision, args.expected);
     let is_here = options.visit.is_some() && plan.freshness.site == site.as_str();
-    let cuts_off = || is_here.then(|| cuts_itself_off(&conversation, &cluster, site))?;
+    let cuts_off = || is_here.then(|| check_operator_lockout(&conversation, &cluster, site))?;
     let obstacle = stale.or_else(|| plan.obstacle()).or_else(cuts_off);
     let proposal = Proposal {
         text: plan.text(),
@@ -185,8 +185,8 @@ pub(super) fn site_loss(
 /// Rejects a drill of the site that hosts the operator's SSH session, unless a node at another site
 /// accepts that session. Otherwise the operator could neither confirm that the drill started nor
 /// follow it.
-fn cuts_itself_off(
-    conversation: &Conversation,
+fn check_operator_lockout(
+    conversation: &ClusterConnection,
     cluster: &api::ClusterStatus,
     site: &SiteId,
 ) -> Option<Failure> {
@@ -206,7 +206,7 @@ fn cuts_itself_off(
     })
 }
 
-fn start(args: &SiteLossArgs, aim: Aim, revision: u64) -> DrillCommand {
+fn start(args: &SiteLossArgs, aim: DrillObjective, revision: u64) -> DrillCommand {
     let plan = DrillPlan {
         scenario: Scenario::SiteLoss { site: args.site.clone() },
         duration: aim.duration,
@@ -222,7 +222,7 @@ fn start(args: &SiteLossArgs, aim: Aim, revision: u64) -> DrillCommand {
 }
 
 /// Returns the failure of a finished drill, or `None` if it passed.
-fn failure_of(drill: &DrillTold, number: u64) -> Option<Failure> {
+fn failure_of(drill: &DrillSummary, number: u64) -> Option<Failure> {
     let aborted = drill.aborted.as_ref().map(|aborted| {
         Failure::new(
             ErrorCode::DrillAborted,
@@ -257,7 +257,7 @@ fn failure_of(drill: &DrillTold, number: u64) -> Option<Failure> {
 }
 
 /// Fails an island drill whose site is back in service without having run an island.
-fn missing_island(drill: &DrillTold, number: u64) -> Option<Failure> {
+fn missing_island(drill: &DrillSummary, number: u64) -> Option<Failure> {
     let island = drill.island.as_ref()?;
     (island.given_back.is_empty() && drill.times.full_return_ms.is_some()).then(|| {
         Failure::new(
@@ -283,7 +283,7 @@ mod tests {
             let plan = Some(stored::DrillPlan { scenario, ..Default::default() });
             let drill = stored::Drill { plan, island, active_ms: Some(9), ..Default::default() };
             let report = api::DrillReport { drill: Some(drill), islands, ..Default::default() };
-            let drill = DrillTold::of(report, None).expect("a complete report");
+            let drill = DrillSummary::of(report, None).expect("a complete report");
             failure_of(&drill, 1).map(|failure| failure.code)
         };
         assert_eq!(failure(true, Vec::new()), Some(ErrorCode::DrillNoIsland));
@@ -305,9 +305,9 @@ mod tests {
             node.inside().boards.cluster = Some(cluster.clone());
         }
         let options = Options::of(kyiv.identity(ADMIN, &[kyiv.address]));
-        let conversation = Conversation::open(&options).expect("an identity");
+        let conversation = ClusterConnection::open(&options).expect("an identity");
         let here = SiteId::new("kyiv").expect("a slug");
-        let obstacle = || cuts_itself_off(&conversation, &cluster, &here);
+        let obstacle = || check_operator_lockout(&conversation, &cluster, &here);
         // Retry, since a response may be late on a busy machine.
         assert!((0..10).any(|_| obstacle().is_none()));
         lviv.inside().fault = Fault::Unavailable;

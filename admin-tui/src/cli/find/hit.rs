@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use acd::naming::plain;
-use language::{Sought, text, tr};
+use language::{SearchTerm, text, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 
@@ -14,7 +14,7 @@ use crate::output::time;
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub(crate) enum HitKind {
+pub(crate) enum SearchHitKind {
     #[default]
     Contact,
     Agent,
@@ -25,8 +25,8 @@ pub(crate) enum HitKind {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub(crate) struct Hit {
-    pub kind: HitKind,
+pub(crate) struct SearchHit {
+    pub kind: SearchHitKind,
     pub id: String,
     /// The channel, for a contact.
     pub channel: Option<String>,
@@ -53,7 +53,7 @@ pub(crate) struct Hit {
     pub state_text: String,
 }
 
-impl Hit {
+impl SearchHit {
     /// Creates a result for a contact, taking the customer's name and number from `attributes`.
     pub(in crate::cli) fn contact(id: &str, channel: &str, attributes: &[Attribute]) -> Self {
         let value = |name: &str| {
@@ -78,7 +78,7 @@ impl Hit {
 
     pub(super) fn agent(agent: &AgentRow) -> Self {
         Self {
-            kind: HitKind::Agent,
+            kind: SearchHitKind::Agent,
             id: agent.id.clone(),
             name: Some(agent.name.clone()),
             state: agent.doing.clone(),
@@ -91,7 +91,7 @@ impl Hit {
     pub(super) fn queue(queue: &api::QueueStatus) -> Option<Self> {
         let config = queue.config.as_ref()?;
         let found = Self {
-            kind: HitKind::Queue,
+            kind: SearchHitKind::Queue,
             id: config.id.clone(),
             name: Some(config.name.clone()),
             ..Self::default()
@@ -107,19 +107,23 @@ impl Hit {
 
     pub(super) fn site(site: api::SiteStatus) -> Self {
         let state = labels::site_state(site.state.as_ref());
-        let found =
-            Self { kind: HitKind::Site, id: site.id, name: Some(site.name), ..Self::default() };
+        let found = Self {
+            kind: SearchHitKind::Site,
+            id: site.id,
+            name: Some(site.name),
+            ..Self::default()
+        };
         found.in_state(state)
     }
 
     pub(super) fn code(code: &'static str) -> Self {
         // Show the command that gives the details.
         let state_text = format!("explain {code}");
-        Self { kind: HitKind::Code, id: code.to_owned(), state_text, ..Self::default() }
+        Self { kind: SearchHitKind::Code, id: code.to_owned(), state_text, ..Self::default() }
     }
 
     /// Returns whether every word occurs in the id or name.
-    pub(super) fn has(&self, words: &[Sought]) -> bool {
+    pub(super) fn has(&self, words: &[SearchTerm]) -> bool {
         let name = self.name.as_deref().unwrap_or_default();
         let text = language::fold(&format!("{} {name}", self.id));
         words.iter().all(|word| word.is_in(&text))
@@ -132,11 +136,11 @@ impl Hit {
     /// Returns the human-readable kind. For a contact, this is its channel.
     pub(crate) fn kind_text(&self) -> Cow<'_, str> {
         text(match self.kind {
-            HitKind::Contact => self.channel.as_deref().unwrap_or("contact"),
-            HitKind::Agent => "agent",
-            HitKind::Queue => "queue",
-            HitKind::Site => "city",
-            HitKind::Code => "code",
+            SearchHitKind::Contact => self.channel.as_deref().unwrap_or("contact"),
+            SearchHitKind::Agent => "agent",
+            SearchHitKind::Queue => "queue",
+            SearchHitKind::Site => "city",
+            SearchHitKind::Code => "code",
         })
     }
 }

@@ -7,27 +7,27 @@ use acd::naming::without_fillers;
 use acd::time::Millis;
 use clap::Args;
 use futures::future::try_join3;
-use language::{Sought, tr};
+use language::{SearchTerm, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 
-pub(crate) use self::hit::{Hit, HitKind};
+pub(crate) use self::hit::{SearchHit, SearchHitKind};
 use self::remembered::Remembered;
 use super::report::{Clock, Records, read_contacts};
 use super::{AgentRow, Cli, Command, ReportVerb};
 use crate::codes::explained;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::{Options, Output, ReadArgs};
-use crate::output::{Freshness, Printed, Table, left, may_lack, print, whole};
+use crate::output::{Freshness, Printable, Table, left, may_lack, print, whole};
 use crate::values::parse_span;
 
 /// The maximum number of results, for contacts and for agents separately.
 const FOUND_MAX: u32 = 1_000;
 /// How long after the searched time a matching contact may have closed.
-const LASTS_MAX: Millis = Millis::days(1);
+const CONTACT_DURATION_MAX: Millis = Millis::days(1);
 /// The minimum word length for searching codes. Shorter words match too many.
-const CODE_LETTERS_MIN: usize = 3;
+const CODE_CHARS_MIN: usize = 3;
 
 /// Arguments of `quorumcall find`.
 #[derive(Debug, Args)]
@@ -52,7 +52,7 @@ pub(crate) struct Found {
     pub incomplete: bool,
     /// Whether there may be more matching contacts.
     pub more: bool,
-    pub found: Vec<Hit>,
+    pub found: Vec<SearchHit>,
     /// A warning about results that may be missing.
     #[serde(skip)]
     pub warning: Option<String>,
@@ -69,7 +69,7 @@ impl Found {
 
 impl FindArgs {
     pub(crate) fn run(&self, options: &Options) -> Result<String, Failure> {
-        print(&look_for(&Conversation::open(options)?, self)?, options.output)
+        print(&look_for(&ClusterConnection::open(options)?, self)?, options.output)
     }
 }
 
@@ -89,7 +89,7 @@ impl Cli {
 
     /// Runs the search. Returns `None` if the command is not a search.
     pub(crate) fn found(&self) -> Result<Option<Found>, Failure> {
-        let conversation = || Conversation::open(&self.options);
+        let conversation = || ClusterConnection::open(&self.options);
         Ok(Some(match &self.command {
             Command::Find(args) => look_for(&conversation()?, args)?,
             Command::Report(ReportVerb::Contacts(args)) => {
@@ -100,7 +100,7 @@ impl Cli {
     }
 }
 
-fn look_for(conversation: &Conversation, args: &FindArgs) -> Result<Found, Failure> {
+fn look_for(conversation: &ClusterConnection, args: &FindArgs) -> Result<Found, Failure> {
     let clock = Clock::of(conversation, args.read)?.of_people();
     let remembered = Remembered::parse(&args.words, clock.now_ms, clock.zone.rules());
     let mut found = contacts(conversation, args, &remembered, clock)?;
@@ -114,7 +114,7 @@ fn look_for(conversation: &Conversation, args: &FindArgs) -> Result<Found, Failu
         let is_number = digits.as_ref().is_some_and(|digits| hit.number_ends_with(digits));
         let distance = hit.arrived_ms.map(|arrived| arrived.abs_diff(at_ms));
         // Agents, queues, sites and codes are few, so list them before contacts.
-        (!is_number, hit.kind == HitKind::Contact, distance, hit.kind)
+        (!is_number, hit.kind == SearchHitKind::Contact, distance, hit.kind)
     });
     Ok(found)
 }
@@ -128,7 +128,7 @@ fn digits(words: &[String]) -> Option<String> {
 
 /// Searches live and closed contacts.
 fn contacts(
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     args: &FindArgs,
     remembered: &Remembered,
     clock: Clock,
@@ -137,7 +137,7 @@ fn contacts(
     let request = api::ListRecordsRequest {
         linearizable: args.read.linearizable,
         from_ms: time.map_or_else(|| clock.before(args.within), |time| time.from_ms),
-        to_ms: time.map(|time| time.to_ms.saturating_add(LASTS_MAX.0)),
+        to_ms: time.map(|time| time.to_ms.saturating_add(CONTACT_DURATION_MAX.0)),
         arrived_before_ms: time.map(|time| time.to_ms),
         text: Some(remembered.words.join(" ")).filter(|text| !text.is_empty()),
         live: true,
@@ -155,10 +155,10 @@ fn contacts(
 
 /// Searches agents, queues, sites and codes.
 fn others(
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     read: ReadArgs,
     words: &[String],
-) -> Result<Vec<Hit>, Failure> {
+) -> Result<Vec<SearchHit>, Failure> {
     // A node filters by a single string, so send the longest word as the most selective.
     let text = words.iter().max_by_key(|word| word.len()).cloned().unwrap_or_default();
     let linearizable = read.linearizable;
@@ -175,24 +175,24 @@ fn others(
     })?;
     let mut hits = Vec::new();
     for agent in agents.agents {
-        hits.push(Hit::agent(&AgentRow::of(agent)?));
+        hits.push(SearchHit::agent(&AgentRow::of(agent)?));
     }
-    hits.extend(queues.queues.iter().filter_map(Hit::queue));
+    hits.extend(queues.queues.iter().filter_map(SearchHit::queue));
     let sites = cluster.cluster.map(|cluster| cluster.sites).unwrap_or_default();
-    hits.extend(sites.into_iter().map(Hit::site));
-    let sought: Vec<_> = words.iter().map(|word| Sought::new(word)).collect();
+    hits.extend(sites.into_iter().map(SearchHit::site));
+    let sought: Vec<_> = words.iter().map(|word| SearchTerm::new(word)).collect();
     hits.retain(|hit| hit.has(&sought));
-    if words.iter().any(|word| word.len() >= CODE_LETTERS_MIN) {
-        hits.extend(explained().map(Hit::code).filter(|hit| hit.has(&sought)));
+    if words.iter().any(|word| word.len() >= CODE_CHARS_MIN) {
+        hits.extend(explained().map(SearchHit::code).filter(|hit| hit.has(&sought)));
     }
     Ok(hits)
 }
 
 /// The text shown when there are no results.
-pub(crate) const NOTHING: &str =
+pub(crate) const NO_RESULTS: &str =
     "nothing was found; a day looks further back: `find 0138 2026-12-20`";
 
-impl Printed for Found {
+impl Printable for Found {
     fn table(&self) -> String {
         let mut table = Table::new([
             left("KIND"),
@@ -218,7 +218,7 @@ impl Printed for Found {
         }
         let warning = self.warning.as_ref().map(|warning| format!("{warning}\n"));
         let warning = warning.unwrap_or_default();
-        let (table, times) = (table.text(NOTHING), self.clock.line());
+        let (table, times) = (table.text(NO_RESULTS), self.clock.line());
         format!("{table}\n{warning}{times}{}", self.freshness.line())
     }
 }

@@ -6,7 +6,7 @@ use jiff::tz::TimeZone;
 use jiff::{Span, Timestamp};
 
 /// The tolerance for a time in a query. It also allows for time spent in the IVR before the queue.
-const OFF_BY: Millis = Millis::minutes(5);
+const TIME_TOLERANCE: Millis = Millis::minutes(5);
 
 /// A parsed search query.
 #[derive(Debug, PartialEq, Eq)]
@@ -14,12 +14,12 @@ pub(super) struct Remembered {
     /// The words other than the date and time.
     pub words: Vec<String>,
     /// The time range, if the query has a date or time.
-    pub time: Option<Remark>,
+    pub time: Option<SearchPeriod>,
 }
 
 /// The period in which to search for contacts, in milliseconds of log time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Remark {
+pub(super) struct SearchPeriod {
     pub from_ms: u64,
     pub to_ms: u64,
     /// The exact time given. `None` if only a date was given.
@@ -48,23 +48,23 @@ impl Remembered {
         };
         let time = match (day, time) {
             (None, None) => None,
-            (Some(day), None) => Some(Remark {
+            (Some(day), None) => Some(SearchPeriod {
                 from_ms: ms(day.to_datetime(Time::midnight())),
-                to_ms: ms(before(day, -1).to_datetime(Time::midnight())),
+                to_ms: ms(days_before(day, -1).to_datetime(Time::midnight())),
                 at_ms: None,
             }),
             (day, Some(time)) => {
                 let of_today = ms(today.to_datetime(time));
                 let at_ms = match day {
                     Some(day) => ms(day.to_datetime(time)),
-                    None if of_today > now_ms.saturating_add(OFF_BY.0) => {
-                        ms(before(today, 1).to_datetime(time))
+                    None if of_today > now_ms.saturating_add(TIME_TOLERANCE.0) => {
+                        ms(days_before(today, 1).to_datetime(time))
                     }
                     None => of_today,
                 };
-                Some(Remark {
-                    from_ms: at_ms.saturating_sub(OFF_BY.0),
-                    to_ms: at_ms + OFF_BY.0 + Millis::minutes(1).0,
+                Some(SearchPeriod {
+                    from_ms: at_ms.saturating_sub(TIME_TOLERANCE.0),
+                    to_ms: at_ms + TIME_TOLERANCE.0 + Millis::minutes(1).0,
                     at_ms: Some(at_ms),
                 })
             }
@@ -74,14 +74,14 @@ impl Remembered {
 }
 
 /// Returns the date `days` days before `day`.
-fn before(day: Date, days: i8) -> Date {
+fn days_before(day: Date, days: i8) -> Date {
     day.saturating_sub(Span::new().days(days))
 }
 
 fn parse_day(word: &str, today: Date) -> Option<Date> {
     match word.to_lowercase().as_str() {
         "today" | "сьогодні" | "сегодня" => Some(today),
-        "yesterday" | "вчора" | "вчера" => Some(before(today, 1)),
+        "yesterday" | "вчора" | "вчера" => Some(days_before(today, 1)),
         // Other date formats could be telephone numbers.
         word => Date::strptime("%Y-%m-%d", word).ok().filter(|_| word.len() == 10),
     }
@@ -104,7 +104,7 @@ mod tests {
     const MINUTE: u64 = 60_000;
 
     /// Parses a query at 14:00 on 2026-12-21 in Kyiv.
-    fn parsed(line: &str) -> (String, Option<Remark>) {
+    fn parsed(line: &str) -> (String, Option<SearchPeriod>) {
         let words: Vec<_> = line.split('|').map(str::to_owned).collect();
         let zone = TimeZone::get("Europe/Kyiv").expect("it is built in");
         let Remembered { words, time } = Remembered::parse(&words, 1_797_854_400_000, &zone);

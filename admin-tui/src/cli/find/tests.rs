@@ -15,7 +15,7 @@ fn found(node: &Node, words: &[&str]) -> Vec<(String, String)> {
 
 #[test]
 fn agents_queues_and_codes_match_by_substring() {
-    codes::list_by(|| vec!["E-DISK", "stale-revision"]);
+    codes::register_codes(|| vec!["E-DISK", "stale-revision"]);
     let node = Node::at_work();
     let hit = |kind: &str, id: &str| vec![(kind.to_owned(), id.to_owned())];
     assert_eq!(found(&node, &["Анна"]), hit("agent", "anna"), "in the other script");

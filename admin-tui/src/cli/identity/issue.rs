@@ -14,20 +14,21 @@ use serde::Serialize;
 use tokio::time::{Instant, sleep};
 
 use super::{
-    IdentityIssueArgs, IdentityRotateArgs, Listed, NewArgs, look_up, role_words, roles, serial_text,
+    IdentityIssueArgs, IdentityRotateArgs, Listed, NewArgs, format_roles, look_up, roles,
+    serial_text,
 };
 use crate::cli::consent::{Ask, Consent};
 use crate::cli::flow::{Flow, Proposal, Sent, request_id};
 use crate::cli::outcome::{Outcome, hex};
 use crate::cli::part::keep_stdout_for_data;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Facts, Printed, incomplete, plain, time};
+use crate::output::{Facts, Printable, incomplete, plain, time};
 use crate::terminal::Terminal;
 
 /// The delay before retrying a node that has not applied the new certificate yet.
-const NOT_HEARD_YET: Duration = Duration::from_millis(100);
+const APPLY_RETRY_DELAY: Duration = Duration::from_millis(100);
 
 /// An identity that was written to a file.
 #[derive(Clone, Debug, Serialize)]
@@ -41,7 +42,7 @@ struct Issued {
     roles: Vec<&'static str>,
 }
 
-impl Printed for Issued {
+impl Printable for Issued {
     fn table(&self) -> String {
         let Self { principal, serial, expires_ms, file, roles: _ } = self;
         let expires = time(*expires_ms);
@@ -56,7 +57,7 @@ impl Printed for Issued {
 }
 
 /// The parts of a new identity.
-struct Made {
+struct NewIdentityParts {
     key: NewKey,
     certificate: api::IssuedCertificate,
     identity: Identity,
@@ -66,10 +67,10 @@ struct Made {
 /// Requests a certificate and writes the identity. The pending key file stays next to it until the
 /// whole operation completes.
 fn make(
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     args: &NewArgs,
     reason: Option<&Label>,
-) -> Result<Made, Failure> {
+) -> Result<NewIdentityParts, Failure> {
     let own = conversation.identity();
     let dated = |client: Client| async move { Ok::<_, Failure>(client.new_dated_request().await) };
     let request = conversation.ask(dated)?;
@@ -87,9 +88,9 @@ fn make(
     }
     let certificate = match asked {
         Ok(certificate) => certificate,
-        Err(error) => return Err(not_issued(key, &error)),
+        Err(error) => return Err(issue_failure(key, &error)),
     };
-    let identity = key.write(&certificate, own, &conversation.nodes_for_others())?;
+    let identity = key.write(&certificate, own, &conversation.identity_endpoints())?;
     let issued = Issued {
         principal: args.principal.to_string(),
         serial: serial_text(&certificate.serial),
@@ -97,12 +98,12 @@ fn make(
         file: args.out.display().to_string(),
         roles: roles(&certificate.roles),
     };
-    Ok(Made { key, certificate, identity, issued })
+    Ok(NewIdentityParts { key, certificate, identity, issued })
 }
 
 /// Converts an issuance error. The pending key is deleted after a definite rejection, and otherwise
 /// kept for a retry.
-fn not_issued(key: NewKey, error: &ClientError) -> Failure {
+fn issue_failure(key: NewKey, error: &ClientError) -> Failure {
     let failure = Failure::from_error(error);
     let is_over = match error {
         ClientError::Refused { code, .. } => code != "authority-elsewhere",
@@ -128,14 +129,14 @@ fn not_issued(key: NewKey, error: &ClientError) -> Failure {
     // Do not set `Failure::request`: the console would look it up and report success although the
     // identity has not been written.
     let remedy = match failure.code {
-        ErrorCode::OutcomeUnknown => traced(&remedy, request_id(key.request_id())),
+        ErrorCode::OutcomeUnknown => with_trace_hint(&remedy, request_id(key.request_id())),
         _ => remedy,
     };
     Failure { remedy, ..failure }
 }
 
 /// Appends to `remedy` the command that shows whether the request was executed.
-fn traced(remedy: &str, request: RequestId) -> String {
+fn with_trace_hint(remedy: &str, request: RequestId) -> String {
     let trail = tr!(
         "`quorumcall audit list --request {request}` names it once it is done",
         request = hex(request)
@@ -148,8 +149,8 @@ pub(super) fn issue(
     args: &IdentityIssueArgs,
     terminal: &mut dyn Terminal,
 ) -> Result<Answer, Failure> {
-    let conversation = Conversation::open(options)?;
-    let planned = ToIssue::of(&conversation, &args.new)?;
+    let conversation = ClusterConnection::open(options)?;
+    let planned = IssuePlan::of(&conversation, &args.new)?;
     // Check only in a dry run. A real run may be resuming an interrupted run that already wrote the
     // file.
     let is_taken =
@@ -166,8 +167,8 @@ pub(super) fn issue(
     let consent = Consent { reason: args.reason.clone(), yes: false, dry_run: args.dry_run };
     let flow = Flow { options, consent: &consent, terminal: &mut *terminal, out: &mut io::sink() };
     let answer = flow.carry_out(proposal, |new, reason, terminal| {
-        let Made { key, issued, .. } = make(&conversation, &args.new, reason.as_ref())?;
-        advise(&issued, &key, terminal);
+        let NewIdentityParts { key, issued, .. } = make(&conversation, &args.new, reason.as_ref())?;
+        print_next_steps(&issued, &key, terminal);
         key.end()?;
         *new = New::Issued(issued);
         Ok(None)
@@ -179,11 +180,11 @@ pub(super) fn issue(
 #[derive(Debug, Serialize)]
 #[serde(untagged)]
 enum New {
-    Planned(ToIssue),
+    Planned(IssuePlan),
     Issued(Issued),
 }
 
-impl Printed for New {
+impl Printable for New {
     fn table(&self) -> String {
         match self {
             Self::Planned(planned) => planned.table(),
@@ -193,7 +194,7 @@ impl Printed for New {
 }
 
 /// Prints any follow-up steps for the operator.
-fn advise(issued: &Issued, key: &NewKey, terminal: &mut dyn Terminal) {
+fn print_next_steps(issued: &Issued, key: &NewKey, terminal: &mut dyn Terminal) {
     if key.is_ed25519() {
         terminal.say(&tr!(
             "the key in {file} is Ed25519, because nodes of the first release sign no other: gRPC \
@@ -213,7 +214,7 @@ fn advise(issued: &Issued, key: &NewKey, terminal: &mut dyn Terminal) {
 
 /// An identity that would be issued.
 #[derive(Debug, Serialize)]
-struct ToIssue {
+struct IssuePlan {
     principal: String,
     /// The roles that the identity would grant.
     roles: Vec<&'static str>,
@@ -223,8 +224,8 @@ struct ToIssue {
     file: String,
 }
 
-impl ToIssue {
-    fn of(conversation: &Conversation, args: &NewArgs) -> Result<Self, Failure> {
+impl IssuePlan {
+    fn of(conversation: &ClusterConnection, args: &NewArgs) -> Result<Self, Failure> {
         let row = look_up(conversation, &args.principal)?;
         Ok(Self {
             principal: row.principal,
@@ -236,11 +237,11 @@ impl ToIssue {
     }
 }
 
-impl Printed for ToIssue {
+impl Printable for IssuePlan {
     fn table(&self) -> String {
         let roles = match self.roles[..] {
             [] => tr!("none yet: it permits nothing").into(),
-            _ => role_words(&self.roles),
+            _ => format_roles(&self.roles),
         };
         let plan = tr!(
             "an identity of {principal} for {days} day"
@@ -289,7 +290,7 @@ impl RotationPlan {
 
 /// A rotation plan and its outcome.
 #[derive(Debug, Serialize)]
-struct Report {
+struct RotationReport {
     plan: RotationPlan,
     /// The new identity, if one was issued.
     issued: Option<Issued>,
@@ -297,7 +298,7 @@ struct Report {
     outcome: Outcome,
 }
 
-impl Printed for Report {
+impl Printable for RotationReport {
     fn table(&self) -> String {
         let issued = self.issued.as_ref().map(Issued::table).unwrap_or_default();
         let others = tr!("its other certificates: {outcome}", outcome = self.outcome.words());
@@ -312,7 +313,7 @@ pub(super) fn rotate(
     args: &IdentityRotateArgs,
     terminal: &mut dyn Terminal,
 ) -> Result<Answer, Failure> {
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     let row = look_up(&conversation, &args.new.principal)?;
     let plan = RotationPlan {
         principal: row.principal,
@@ -329,25 +330,32 @@ pub(super) fn rotate(
             principal = plan.principal
         )),
         needs_reason: true,
-        report: Report { plan, issued: None, outcome: Outcome::planned() },
+        report: RotationReport { plan, issued: None, outcome: Outcome::planned() },
     };
     let consent = &args.consent;
     let flow = Flow { options, consent, terminal: &mut *terminal, out: &mut io::sink() };
     let answer = flow.carry_out(proposal, |report, reason, terminal| {
         let made = make(&conversation, &args.new, reason.as_ref())?;
-        let revision = as_planned(&conversation, args, &report.plan, &made)?;
-        let sent = retire_others(&conversation, options, args, &made, revision, reason.as_ref())?;
+        let revision = check_plan_current(&conversation, args, &report.plan, &made)?;
+        let sent = revoke_other_certificates(
+            &conversation,
+            options,
+            args,
+            &made,
+            revision,
+            reason.as_ref(),
+        )?;
         report.outcome = sent.outcome();
-        let Made { key, issued, .. } = made;
+        let NewIdentityParts { key, issued, .. } = made;
         let failure = match sent.answer {
             Ok(_) => {
-                advise(&issued, &key, terminal);
+                print_next_steps(&issued, &key, terminal);
                 key.end()?;
                 None
             }
             Err(error) => {
                 let failure = Failure::from_error(&error);
-                Some(not_retired(&key, &issued, failure, sent.request))
+                Some(revocation_failure(&key, &issued, failure, sent.request))
             }
         };
         report.issued = Some(issued);
@@ -356,7 +364,12 @@ pub(super) fn rotate(
     Ok(keep_stdout_for_data(&args.new.out, answer, terminal))
 }
 
-fn not_retired(key: &NewKey, issued: &Issued, failure: Failure, request: RequestId) -> Failure {
+fn revocation_failure(
+    key: &NewKey,
+    issued: &Issued,
+    failure: Failure,
+    request: RequestId,
+) -> Failure {
     let what = tr!("{file} is written, but the others may still be valid", file = issued.file);
     if !key.is_resumable() {
         return Failure { what, ..failure };
@@ -368,20 +381,23 @@ fn not_retired(key: &NewKey, issued: &Issued, failure: Failure, request: Request
         pending = key.pending().display()
     );
     match failure.code {
-        ErrorCode::OutcomeUnknown => {
-            Failure { what, remedy: traced(&remedy, request), request: Some(request), ..failure }
-        }
+        ErrorCode::OutcomeUnknown => Failure {
+            what,
+            remedy: with_trace_hint(&remedy, request),
+            request: Some(request),
+            ..failure
+        },
         _ => Failure { what, remedy, ..failure },
     }
 }
 
 /// Checks that no certificate other than the new one was added since the plan was made, and returns
 /// the revision to expect.
-fn as_planned(
-    conversation: &Conversation,
+fn check_plan_current(
+    conversation: &ClusterConnection,
     args: &IdentityRotateArgs,
     plan: &RotationPlan,
-    made: &Made,
+    made: &NewIdentityParts,
 ) -> Result<Revision, Failure> {
     let row = look_up(conversation, &args.new.principal)?;
     let mut listed = row.certificates.iter().map(Listed::of);
@@ -403,11 +419,11 @@ fn as_planned(
 ///
 /// When operators rotate their own identity, the command is sent with the new certificate, since
 /// revoking the old one would cut off the reply.
-fn retire_others(
-    conversation: &Conversation,
+fn revoke_other_certificates(
+    conversation: &ClusterConnection,
     options: &Options,
     args: &IdentityRotateArgs,
-    made: &Made,
+    made: &NewIdentityParts,
     expected: Revision,
     reason: Option<&Label>,
 ) -> Result<Sent, Failure> {
@@ -429,11 +445,11 @@ fn retire_others(
             asked.nodes().map(|(endpoint, _)| endpoint.to_owned()).collect();
         let client = Client::new(&made.identity, &endpoints, options.timeout)?;
         let until = Instant::now() + options.timeout;
-        let sent = Sent::under_request(&asked, |request| async move {
+        let sent = Sent::with_new_request(&asked, |request| async move {
             loop {
                 match client.administer_as(request.clone(), &command, reason).await {
                     Err(ClientError::NotPermitted { .. }) if Instant::now() < until => {
-                        sleep(NOT_HEARD_YET).await;
+                        sleep(APPLY_RETRY_DELAY).await;
                     }
                     known => return known,
                 }

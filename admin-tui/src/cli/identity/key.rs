@@ -14,10 +14,10 @@ use super::keys::{self, GrantArgs, KeyRow, Mark};
 use super::parse_principal;
 use crate::cli::consent::Consent;
 use crate::cli::effect::Effect;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, Failure};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Freshness, Printed, print};
+use crate::output::{Freshness, Printable, print};
 use crate::terminal::Terminal;
 use crate::values::parse_reason;
 
@@ -67,14 +67,14 @@ pub(in crate::cli) fn key_id(key: &PublicKey) -> &str {
 }
 
 #[derive(Debug, Serialize)]
-struct ProgramMark {
+struct ApiKeyMark {
     id: String,
     /// The secret key, present only when it has just been created.
     #[serde(skip_serializing_if = "Option::is_none")]
     key: Option<String>,
 }
 
-impl Mark for ProgramMark {
+impl Mark for ApiKeyMark {
     const HEADING: &'static str = "ID";
     const LOOK_UP: &'static str = "quorumcall identity key list";
 
@@ -87,15 +87,15 @@ impl Mark for ProgramMark {
     }
 }
 
-type Row = KeyRow<ProgramMark>;
+type Row = KeyRow<ApiKeyMark>;
 
 #[derive(Debug, Serialize)]
-struct Keys {
+struct ApiKeyList {
     freshness: Freshness,
     keys: Vec<Row>,
 }
 
-impl Printed for Keys {
+impl Printable for ApiKeyList {
     fn table(&self) -> String {
         Row::table(&self.keys, &self.freshness)
     }
@@ -115,12 +115,12 @@ impl KeyVerb {
         options: &Options,
         terminal: &mut dyn Terminal,
     ) -> Result<Answer, Failure> {
-        let conversation = Conversation::open(options)?;
+        let conversation = ClusterConnection::open(options)?;
         match self {
             Self::List(read) => {
-                let (freshness, keys) = programs(&conversation, *read)?;
+                let (freshness, keys) = list_api_keys(&conversation, *read)?;
                 let keys = keys.into_iter().map(|(_, row)| row).collect();
-                print(&Keys { freshness, keys }, options.output).map(Answer::from)
+                print(&ApiKeyList { freshness, keys }, options.output).map(Answer::from)
             }
             Self::Add(args) => add(options, &conversation, args, terminal),
             Self::Revoke(args) => revoke(options, &conversation, args, terminal),
@@ -129,15 +129,15 @@ impl KeyVerb {
 }
 
 /// Lists the API keys, excluding SSH keys.
-fn programs(
-    conversation: &Conversation,
+fn list_api_keys(
+    conversation: &ClusterConnection,
     read: ReadArgs,
 ) -> Result<(Freshness, Vec<(PublicKey, Row)>), Failure> {
     let (freshness, listed) = keys::list(conversation, read)?;
     let keys = listed.into_iter().filter_map(|listed| {
         let stored::SshKey { principal, key, name, added_ms, expires_ms } = listed;
         let key = PublicKey::new(&key).ok().filter(PublicKey::is_program)?;
-        let mark = ProgramMark { id: key_id(&key).to_owned(), key: None };
+        let mark = ApiKeyMark { id: key_id(&key).to_owned(), key: None };
         Some((key, Row { principal, name, mark, added_ms, expires_ms }))
     });
     Ok((freshness, keys.collect()))
@@ -145,7 +145,7 @@ fn programs(
 
 fn add(
     options: &Options,
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     args: &KeyAddArgs,
     terminal: &mut dyn Terminal,
 ) -> Result<Answer, Failure> {
@@ -157,7 +157,7 @@ fn add(
     let row = Row {
         principal: principal.to_string(),
         name: name.to_string(),
-        mark: ProgramMark {
+        mark: ApiKeyMark {
             id: key_id(&key).to_owned(),
             key: (!grant.dry_run).then(|| secret.reveal().to_owned()),
         },
@@ -183,17 +183,17 @@ fn add(
 
 fn revoke(
     options: &Options,
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     args: &KeyRevokeArgs,
     terminal: &mut dyn Terminal,
 ) -> Result<Answer, Failure> {
     let wanted = args.key.trim();
     let secret = ProgramKey::parse(wanted).map(|secret| secret.public());
-    let (_, listed) = programs(conversation, ReadArgs { linearizable: true })?;
+    let (_, listed) = list_api_keys(conversation, ReadArgs { linearizable: true })?;
     let is_meant =
         |(key, row): &(PublicKey, Row)| secret.as_ref() == Some(key) || row.mark.id == wanted;
     let (key, row) = listed.into_iter().find(is_meant).ok_or_else(|| {
-        let remedy = tr!("`{command}` shows the ids", command = ProgramMark::LOOK_UP);
+        let remedy = tr!("`{command}` shows the ids", command = ApiKeyMark::LOOK_UP);
         Failure::not_found(
             tr!("nothing was revoked"),
             tr!("no program comes in by this key"),

@@ -15,10 +15,10 @@ use crate::cli::consent::{Ask, Consent};
 use crate::cli::flow::{Flow, Proposal, Sent};
 use crate::cli::outcome::Outcome;
 use crate::cli::plan::{Plan, outline};
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, Failure};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Freshness, Printed, Table, ahead, left, plain, right};
+use crate::output::{Freshness, Printable, Table, ahead, left, plain, right};
 use crate::terminal::Terminal;
 use crate::values::parse_reason;
 
@@ -88,7 +88,7 @@ impl<M: Mark> KeyRow<M> {
 
 /// Lists all keys, sorted by owner.
 pub(super) fn list(
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     read: ReadArgs,
 ) -> Result<(Freshness, Vec<stored::SshKey>), Failure> {
     let mut ask = api::ListIdentitiesRequest {
@@ -153,7 +153,7 @@ struct KeyReport<M> {
     outcome: Outcome,
 }
 
-impl<M: Mark> Printed for KeyReport<M> {
+impl<M: Mark> Printable for KeyReport<M> {
     fn table(&self) -> String {
         if self.action.is_none() {
             return self.plan.told(&self.outcome);
@@ -176,7 +176,7 @@ impl<M: Mark> Printed for KeyReport<M> {
 /// owner's roles.
 pub(super) fn add<M: Mark>(
     options: &Options,
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     grant: &GrantArgs,
     terminal: &mut dyn Terminal,
     key: KeyRow<M>,
@@ -186,14 +186,14 @@ pub(super) fn add<M: Mark>(
     let plan = KeyPlan { adds: true, key, consequences };
     let consent = Consent { reason: grant.reason.clone(), yes: false, dry_run: grant.dry_run };
     let flow = Flow { options, consent: &consent, terminal, out: &mut io::sink() };
-    change(flow, conversation, plan, Ask::Nothing, command, "added")
+    execute_key_plan(flow, conversation, plan, Ask::Nothing, command, "added")
 }
 
 /// Revokes a key. For compatibility with existing scripts, `--yes` is not required without a
 /// terminal.
 pub(super) fn revoke<M: Mark>(
     options: &Options,
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     consent: &Consent,
     terminal: &mut dyn Terminal,
     key: KeyRow<M>,
@@ -210,13 +210,13 @@ pub(super) fn revoke<M: Mark>(
     };
     let plan = KeyPlan { adds: false, key, consequences: vec![consequence.to_owned()] };
     let flow = Flow { options, consent, terminal, out: &mut io::sink() };
-    change(flow, conversation, plan, ask, command, "revoked")
+    execute_key_plan(flow, conversation, plan, ask, command, "revoked")
 }
 
 /// Executes a key plan. `done` is the action to report on success.
-fn change(
+fn execute_key_plan(
     flow: Flow<'_>,
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     plan: KeyPlan<impl Mark>,
     ask: Ask,
     command: IdentityCommand,

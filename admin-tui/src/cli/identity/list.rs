@@ -5,27 +5,27 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 use serde::Serialize;
 
-use super::{Listed, role_words, roles, serial_text};
-use crate::conversation::Conversation;
+use super::{Listed, format_roles, roles, serial_text};
+use crate::conversation::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::{Options, ReadArgs};
-use crate::output::{Freshness, Printed, Table, ahead, left, print, right, time};
+use crate::output::{Freshness, Printable, Table, ahead, left, print, right, time};
 
 /// Rows per page.
 const PAGE_SIZE: u32 = 1_000;
 
 pub(super) fn list(options: &Options, read: ReadArgs) -> Result<String, Failure> {
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     let mut ask = api::ListIdentitiesRequest {
         linearizable: read.linearizable,
         page_size: PAGE_SIZE,
         ..api::ListIdentitiesRequest::default()
     };
-    let mut identities: Vec<Row> = Vec::new();
+    let mut identities: Vec<PrincipalRow> = Vec::new();
     let freshness = loop {
         let asked = ask.clone();
         let page = conversation.ask(|client| async move { client.identities(asked).await })?;
-        identities.extend(page.identities.iter().map(Row::of));
+        identities.extend(page.identities.iter().map(PrincipalRow::of));
         match identities.last() {
             Some(last) if page.more => ask.after.clone_from(&last.principal),
             _ => break Freshness::of(page.freshness)?,
@@ -36,7 +36,7 @@ pub(super) fn list(options: &Options, read: ReadArgs) -> Result<String, Failure>
 
 /// A principal and its current and revoked credentials.
 #[derive(Debug, Serialize)]
-struct Row {
+struct PrincipalRow {
     principal: String,
     roles: Vec<&'static str>,
     /// `person`, `machine` (ingress, gateway or wallboard), `agent`, or `unknown` if no role
@@ -60,12 +60,12 @@ struct Row {
     /// When the invitation to set a password expires. `None` if there is no invitation.
     invited_until_ms: Option<u64>,
     /// The principal's scope. `None` if unrestricted.
-    only: Option<Only>,
+    only: Option<PrincipalScope>,
 }
 
 /// The part of the centre that a principal may view and manage.
 #[derive(Debug, Serialize)]
-struct Only {
+struct PrincipalScope {
     teams: Vec<String>,
     queues: Vec<String>,
     sites: Vec<String>,
@@ -80,7 +80,7 @@ struct Session {
     expires_ms: u64,
 }
 
-impl Row {
+impl PrincipalRow {
     fn of(row: &api::IdentityRow) -> Self {
         let roles = roles(&row.roles);
         let has = |words: &[&str]| roles.iter().any(|role| words.contains(role));
@@ -107,7 +107,7 @@ impl Row {
             invited_until_ms: row.invited_until_ms,
             only: row.scope.clone().map(|scope| {
                 let stored::Scope { teams, queues, sites } = scope;
-                Only { teams, queues, sites }
+                PrincipalScope { teams, queues, sites }
             }),
             roles,
         }
@@ -126,7 +126,7 @@ impl Row {
     }
 }
 
-impl Only {
+impl PrincipalScope {
     /// Joins all names. Only the JSON output distinguishes teams, queues and sites.
     fn words(&self) -> String {
         let Self { teams, queues, sites } = self;
@@ -145,10 +145,10 @@ impl Session {
 #[derive(Debug, Serialize)]
 struct IdentityList {
     freshness: Freshness,
-    identities: Vec<Row>,
+    identities: Vec<PrincipalRow>,
 }
 
-impl Printed for IdentityList {
+impl Printable for IdentityList {
     fn table(&self) -> String {
         let mut table = Table::new([
             left("PRINCIPAL"),
@@ -161,7 +161,7 @@ impl Printed for IdentityList {
             left("ONLY"),
         ]);
         for row in &self.identities {
-            let who = [row.principal.clone(), fixed(row.kind).into(), role_words(&row.roles)];
+            let who = [row.principal.clone(), fixed(row.kind).into(), format_roles(&row.roles)];
             // One line per certificate. Only the first line names the principal.
             for at in 0..row.certificates.len().max(1) {
                 let [principal, kind, roles] =
@@ -171,7 +171,7 @@ impl Printed for IdentityList {
                 let serial = certificate.map(|c| c.serial.clone());
                 let others = if at == 0 { row.others() } else { String::new() };
                 let sessions = Some(row.sessions.len()).filter(|count| at == 0 && *count > 0);
-                let only = row.only.as_ref().filter(|_| at == 0).map(Only::words);
+                let only = row.only.as_ref().filter(|_| at == 0).map(PrincipalScope::words);
                 table.row([
                     principal,
                     kind,

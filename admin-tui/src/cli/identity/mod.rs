@@ -24,7 +24,7 @@ pub use self::password::{DeletePasswordArgs, InviteArgs};
 pub use self::ssh_key::SshKeyVerb;
 use super::consent::Consent;
 use super::effect::Effect;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::{incomplete, time};
@@ -205,7 +205,7 @@ fn serial_text(serial: &[u8]) -> String {
 
 /// Reads a principal's credentials, which may be empty.
 fn look_up(
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     principal: &PrincipalId,
 ) -> Result<api::IdentityRow, Failure> {
     known(conversation, principal).map(|(_, row)| row)
@@ -213,7 +213,7 @@ fn look_up(
 
 /// Like `look_up`, but also returns the freshness.
 fn known(
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     principal: &PrincipalId,
 ) -> Result<(Option<api::Freshness>, api::IdentityRow), Failure> {
     let ask = api::ListIdentitiesRequest {
@@ -233,7 +233,7 @@ fn roles(stored: &[i32]) -> Vec<&'static str> {
 }
 
 /// Formats roles for display.
-fn role_words(roles: &[&'static str]) -> String {
+fn format_roles(roles: &[&'static str]) -> String {
     roles.iter().copied().map(fixed).collect::<Vec<_>>().join(", ")
 }
 

@@ -12,21 +12,21 @@ use client::Invitation;
 use language::tr;
 use serde::Serialize;
 
-use super::{known, parse_principal, role_words, roles};
+use super::{format_roles, known, parse_principal, roles};
 use crate::cli::consent::{Ask, Consent};
 use crate::cli::flow::{Act, Flow, Proposal, Sent};
 use crate::cli::length::{Length, length};
 use crate::cli::plan::Plan;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, Failure};
 use crate::options::Options;
-use crate::output::{Facts, Freshness, Printed, duration, time};
+use crate::output::{Facts, Freshness, Printable, duration, time};
 use crate::terminal::Terminal;
 use crate::values::parse_reason;
 
-const LOOK_UP: &str = "quorumcall identity list";
+const LIST_COMMAND: &str = "quorumcall identity list";
 /// The minimum validity of an invitation: long enough to open the link.
-const VALID_MIN: Millis = Millis::minutes(5);
+const VALIDITY_MIN: Millis = Millis::minutes(5);
 
 /// Arguments of `quorumcall identity invite`.
 #[derive(Debug, Args)]
@@ -39,7 +39,7 @@ pub struct InviteArgs {
         long = "for",
         visible_alias = "until",
         value_name = "TIME",
-        value_parser = length(VALID_MIN, INVITATION_MAX),
+        value_parser = length(VALIDITY_MIN, INVITATION_MAX),
         default_value = "3d",
         overrides_with = "valid"
     )]
@@ -80,7 +80,7 @@ fn parse_address(text: &str) -> Result<String, String> {
 
 /// A planned or created invitation.
 #[derive(Debug, Serialize)]
-struct Invited {
+struct InvitationReport {
     principal: String,
     roles: Vec<&'static str>,
     #[serde(skip)]
@@ -91,7 +91,7 @@ struct Invited {
     link: Option<String>,
 }
 
-impl Printed for Invited {
+impl Printable for InvitationReport {
     fn table(&self) -> String {
         // Print only the link, so that scripts can capture it.
         if let Some(link) = &self.link {
@@ -99,7 +99,7 @@ impl Printed for Invited {
         }
         let principal = &self.principal;
         let roles =
-            if self.roles.is_empty() { tr!("none").into() } else { role_words(&self.roles) };
+            if self.roles.is_empty() { tr!("none").into() } else { format_roles(&self.roles) };
         let mut facts = Facts::default();
         facts
             .fact("plan", tr!("a link by which {principal} chooses a password", principal))
@@ -116,13 +116,13 @@ pub(super) fn invite(
     terminal: &mut dyn Terminal,
 ) -> Result<Answer, Failure> {
     let InviteArgs { principal, valid, address, reason, dry_run } = args;
-    let conversation = Conversation::open(options)?;
-    valid.learn_clock(&conversation)?;
+    let conversation = ClusterConnection::open(options)?;
+    valid.fetch_time_zone(&conversation)?;
     let (freshness, row) = known(&conversation, principal)?;
     // Use the cluster's clock, since the local clock may be wrong.
     let now = LogTime(Freshness::of(freshness)?.now_ms);
     let valid = valid.begin(now)?.length;
-    let planned = Invited {
+    let planned = InvitationReport {
         principal: principal.to_string(),
         roles: roles(&row.roles),
         valid,
@@ -147,7 +147,7 @@ pub(super) fn invite(
             expires: LogTime(invited.expires_ms),
         });
         let sent = Sent::command(&conversation, &command, reason.as_ref())?;
-        sent.committed(&tr!("whether {principal} was invited", principal), LOOK_UP)?;
+        sent.committed(&tr!("whether {principal} was invited", principal), LIST_COMMAND)?;
         terminal.say(&tr!(
             "{principal} chooses a password by this link in the next {time}; it is shown this once",
             principal,
@@ -187,7 +187,7 @@ impl Plan for DeletionPlan {
     }
 
     fn look(&self) -> String {
-        LOOK_UP.into()
+        LIST_COMMAND.into()
     }
 }
 
@@ -198,11 +198,11 @@ pub(super) fn delete(
     terminal: &mut dyn Terminal,
 ) -> Result<Answer, Failure> {
     let DeletePasswordArgs { principal, consent } = args;
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     let (_, row) = known(&conversation, principal)?;
     if row.password_ms.is_none() && row.invited_until_ms.is_none() {
         let why = tr!("{principal} has no password, and is not invited", principal);
-        let remedy = tr!("`{command}` shows the current state", command = LOOK_UP);
+        let remedy = tr!("`{command}` shows the current state", command = LIST_COMMAND);
         return Err(Failure::not_found(tr!("nothing was changed"), why, remedy));
     }
     let plan = DeletionPlan {

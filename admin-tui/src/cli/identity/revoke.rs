@@ -8,11 +8,11 @@ use language::tr;
 use proto::api::v1::IdentityRow;
 use serde::Serialize;
 
-use super::{IdentityRevokeArgs, Listed, SERIAL_DIGITS, look_up, role_words, roles};
+use super::{IdentityRevokeArgs, Listed, SERIAL_DIGITS, format_roles, look_up, roles};
 use crate::cli::consent::Ask;
 use crate::cli::flow::{Act, Flow};
 use crate::cli::plan::Plan;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::Options;
 use crate::output::Facts;
@@ -40,7 +40,7 @@ impl Plan for RevocationPlan {
         facts.fact("principal", self.principal.clone());
         facts.fact(
             "roles",
-            if self.roles.is_empty() { tr!("none").into() } else { role_words(&self.roles) },
+            if self.roles.is_empty() { tr!("none").into() } else { format_roles(&self.roles) },
         );
         facts.fact(
             "revokes",
@@ -76,7 +76,7 @@ pub(super) fn revoke(
     args: &IdentityRevokeArgs,
     terminal: &mut dyn Terminal,
 ) -> Result<Answer, Failure> {
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     let own = conversation.identity();
     let row = look_up(&conversation, &args.principal)?;
     let serial = args.serial.as_deref().map(|start| serial(start, &row)).transpose()?;

@@ -15,10 +15,10 @@ use super::keys::{self, GrantArgs, KeyRow, Mark};
 use super::parse_principal;
 use crate::cli::consent::Consent;
 use crate::cli::effect::Effect;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Freshness, Printed, print};
+use crate::output::{Freshness, Printable, print};
 use crate::terminal::Terminal;
 use crate::values::parse_reason;
 
@@ -115,12 +115,12 @@ fn row(stored: stored::SshKey) -> Row {
 }
 
 #[derive(Debug, Serialize)]
-struct Keys {
+struct SshKeyList {
     freshness: Freshness,
     ssh_keys: Vec<Row>,
 }
 
-impl Printed for Keys {
+impl Printable for SshKeyList {
     fn table(&self) -> String {
         Row::table(&self.ssh_keys, &self.freshness)
     }
@@ -140,7 +140,7 @@ impl SshKeyVerb {
         options: &Options,
         terminal: &mut dyn Terminal,
     ) -> Result<Answer, Failure> {
-        let conversation = Conversation::open(options)?;
+        let conversation = ClusterConnection::open(options)?;
         match self {
             Self::List(read) => {
                 print(&list(&conversation, *read)?, options.output).map(Answer::from)
@@ -151,23 +151,23 @@ impl SshKeyVerb {
     }
 }
 
-fn list(conversation: &Conversation, read: ReadArgs) -> Result<Keys, Failure> {
+fn list(conversation: &ClusterConnection, read: ReadArgs) -> Result<SshKeyList, Failure> {
     let (freshness, listed) = keys::list(conversation, read)?;
     let is_ssh = |key: &stored::SshKey| PublicKey::new(&key.key).is_ok_and(|key| !key.is_program());
     let ssh_keys = listed.into_iter().filter(is_ssh).map(row).collect();
-    Ok(Keys { freshness, ssh_keys })
+    Ok(SshKeyList { freshness, ssh_keys })
 }
 
 fn add(
     options: &Options,
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     args: &SshKeyAddArgs,
     terminal: &mut dyn Terminal,
 ) -> Result<Answer, Failure> {
     let SshKeyAddArgs { principal, key: Key { key, comment }, name, grant } = args;
     let name = name.clone().or_else(|| comment.clone()).map_or_else(|| Label::new("key"), Ok);
     let name = name.map_err(|why| unsuitable(&why.to_string()))?;
-    let Keys { freshness, ssh_keys } = list(conversation, ReadArgs { linearizable: true })?;
+    let SshKeyList { freshness, ssh_keys } = list(conversation, ReadArgs { linearizable: true })?;
     let now_ms = freshness.now_ms;
     let expires = grant.end(now_ms);
     let mut consequences = vec![match &grant.days {
@@ -203,7 +203,7 @@ fn add(
 
 fn revoke(
     options: &Options,
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     args: &SshKeyRevokeArgs,
     terminal: &mut dyn Terminal,
 ) -> Result<Answer, Failure> {

@@ -18,8 +18,8 @@ use crate::cli::consent::{Ask, Consent};
 use crate::cli::flow::{Act, Flow};
 use crate::cli::outcome::Outcome;
 use crate::cli::plan::Plan;
-use crate::cli::status::cluster_now;
-use crate::conversation::Conversation;
+use crate::cli::status::read_cluster_linearizable;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::Options;
 use crate::output::Facts;
@@ -42,7 +42,7 @@ pub struct NodeAddressArgs {
 
 /// The plan for an address change.
 #[derive(Clone, Debug, Serialize)]
-struct MovePlan {
+struct AddressChangePlan {
     node: u64,
     site: String,
     /// The current address.
@@ -53,7 +53,7 @@ struct MovePlan {
     revision: u64,
 }
 
-impl MovePlan {
+impl AddressChangePlan {
     fn of(cluster: &api::ClusterStatus, node: u64, then: &Address) -> Result<Self, Failure> {
         let row = cluster.nodes.iter().find(|row| row.node == node);
         let row = row.ok_or_else(|| unknown_node(node))?;
@@ -78,7 +78,7 @@ impl MovePlan {
     }
 }
 
-impl Plan for MovePlan {
+impl Plan for AddressChangePlan {
     fn name(&self) -> String {
         tr!("node {node}", node = self.node)
     }
@@ -126,9 +126,9 @@ pub(super) fn change(
     out: &mut dyn Write,
 ) -> Result<Answer, Failure> {
     let NodeAddressArgs { node, address, consent } = args;
-    let conversation = Conversation::open(options)?;
-    let cluster = cluster_now(&conversation)?;
-    let plan = MovePlan::of(&cluster, *node, address)?;
+    let conversation = ClusterConnection::open(options)?;
+    let cluster = read_cluster_linearizable(&conversation)?;
+    let plan = AddressChangePlan::of(&cluster, *node, address)?;
     let act = Act {
         obstacle: plan.taken(&cluster),
         ask: Ask::YesOrNo(tr!(
@@ -161,7 +161,7 @@ mod tests {
         let mut cluster = api::ClusterStatus { nodes, ..api::ClusterStatus::default() };
         let obstacle = |cluster: &api::ClusterStatus, to: &str| {
             let to = Address::new(to).expect("an address");
-            MovePlan::of(cluster, 2, &to).expect("it is there").taken(cluster)
+            AddressChangePlan::of(cluster, 2, &to).expect("it is there").taken(cluster)
         };
         let refused = obstacle(&cluster, "kyiv-1:7400").expect("node 1 is there");
         assert!(refused.why.contains("node 1"), "{refused}");
@@ -170,6 +170,9 @@ mod tests {
         cluster.nodes[0].leaving = true;
         assert!(obstacle(&cluster, "kyiv-1:7400").is_none(), "node 1 is on its way out");
         let there = Address::new("a:1").expect("an address");
-        assert_eq!(MovePlan::of(&cluster, 9, &there).expect_err("none").code, ErrorCode::NotFound);
+        assert_eq!(
+            AddressChangePlan::of(&cluster, 9, &there).expect_err("none").code,
+            ErrorCode::NotFound
+        );
     }
 }

@@ -17,10 +17,10 @@ use crate::cli::flow::{Flow, Proposal};
 use crate::cli::outcome::Outcome;
 use crate::cli::plan::{Precondition, outline};
 use crate::cli::status::{ANSWER_WITHIN, IslandRow, node_at};
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Printed, duration, plain, print};
+use crate::output::{Printable, duration, plain, print};
 use crate::terminal::Terminal;
 
 /// What to do with a city that is cut off.
@@ -75,7 +75,7 @@ struct IslandPlan {
 
 /// The plan and its outcome.
 #[derive(Debug, Serialize)]
-struct Deed {
+struct IslandReport {
     plan: IslandPlan,
     outcome: Outcome,
     /// The island after the command. `None` if nothing was done.
@@ -101,7 +101,7 @@ impl IslandVerb {
     ) -> Result<Answer, Failure> {
         let begins = matches!(self, Self::Begin(_));
         let IslandArgs { node, consent } = self.args();
-        let conversation = Conversation::open(&options.for_members())?;
+        let conversation = ClusterConnection::open(&options.for_members())?;
         let nodes = conversation
             .ask(|client| async move { Ok::<_, Failure>(client.islands(ANSWER_WITHIN).await) })?;
         let forbids = matches!(self, Self::Forbid(_));
@@ -109,7 +109,7 @@ impl IslandVerb {
         let is_met = begins && plan.island.as_ref().is_some_and(|island| island.state == "serves");
         if is_met {
             let island = plan.island.clone();
-            let deed = Deed { plan, outcome: Outcome::unchanged(), island };
+            let deed = IslandReport { plan, outcome: Outcome::unchanged(), island };
             return print(&deed, options.output).map(Answer::from);
         }
         let proposal = Proposal {
@@ -117,7 +117,7 @@ impl IslandVerb {
             obstacle: plan.obstacle(),
             ask: plan.ask(),
             needs_reason: true,
-            report: Deed { plan, outcome: Outcome::planned(), island: None },
+            report: IslandReport { plan, outcome: Outcome::planned(), island: None },
         };
         let flow = Flow { options, consent, terminal, out };
         flow.carry_out(proposal, |deed, reason, _| {
@@ -287,7 +287,7 @@ impl IslandPlan {
     }
 }
 
-impl Printed for Deed {
+impl Printable for IslandReport {
     fn table(&self) -> String {
         let words = self.island.as_ref().map(|island| plain(&island.words()).into_owned());
         format!("{}\n", words.unwrap_or_else(|| tr!("nothing was changed").into()))

@@ -21,7 +21,7 @@ use crate::options::{Options, ReadArgs};
 use crate::terminal::Terminal;
 
 /// The polling interval. Nodes report once a second.
-const LOOK_EVERY: Duration = Duration::from_millis(500);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Whether the global `--timeout` was given. Its default limits a single request, and is too short for a whole wait.
 #[derive(Debug)]
@@ -57,7 +57,7 @@ impl Args for ExplicitTimeout {
 ///
 /// Fails if the node does not exist, a request fails with a non-transient error, or `limit`
 /// elapses.
-pub(super) fn until_next_may_restart(
+pub(super) fn wait_for_safe_restart(
     options: &Options,
     node: Option<u64>,
     limit: Option<Duration>,
@@ -67,7 +67,7 @@ pub(super) fn until_next_may_restart(
     let (mut committed, mut said) = (None, String::new());
     let remaining = || limit.map(|limit| limit.saturating_sub(begun.elapsed()));
     loop {
-        let timeout = remaining().map_or(options.timeout, |left| left.max(LOOK_EVERY));
+        let timeout = remaining().map_or(options.timeout, |left| left.max(POLL_INTERVAL));
         let options = &Options { timeout, ..options.clone() };
         // A stale read could show a site as active that has just been lost.
         let read = ReadArgs { linearizable: true };
@@ -75,8 +75,11 @@ pub(super) fn until_next_may_restart(
             Ok(status) if !status.freshness().hears_a_leader() => tr!("no node leads").to_owned(),
             Ok(status) => {
                 let wanted = *committed.get_or_insert(status.freshness().committed());
-                let look = Look { wanted, since: begun.elapsed() };
-                match look.missing(&status.nodes, node)?.or_else(|| unsettled(&status, node)) {
+                let look = CatchUpTarget { wanted, since: begun.elapsed() };
+                match look
+                    .missing(&status.nodes, node)?
+                    .or_else(|| pending_transition(&status, node))
+                {
                     None => {
                         warn_of_remaining_risks(&status, terminal);
                         return Ok(status);
@@ -101,16 +104,16 @@ pub(super) fn until_next_may_restart(
             terminal.say(&missing);
             said = missing;
         }
-        sleep(remaining().map_or(LOOK_EVERY, |left| left.min(LOOK_EVERY)));
+        sleep(remaining().map_or(POLL_INTERVAL, |left| left.min(POLL_INTERVAL)));
     }
 }
 
 /// Returns what is still in transition after the nodes have caught up, if anything.
-fn unsettled(status: &Status, node: Option<u64>) -> Option<String> {
+fn pending_transition(status: &Status, node: Option<u64>) -> Option<String> {
     let nodes = &status.nodes;
     let site = || status.sites.iter().find_map(|site| site_out_of_service(site, nodes, node));
     let island = || {
-        let is_connected = |node| nodes.iter().any(|row| row.id == node && answers(row));
+        let is_connected = |node| nodes.iter().any(|row| row.id == node && is_responding(row));
         let island = status.islands.iter().find(|island| is_connected(island.node))?;
         Some(tr!("the island of {site} has not been merged yet", site = island.site))
     };
@@ -126,7 +129,7 @@ fn pending_vote(nodes: &[NodeRow]) -> Option<String> {
     let is_due = |row: &&NodeRow| is_meant_to_vote(row) && !row.votes() && !row.is_spare;
     let due: Vec<_> = nodes.iter().filter(is_due).collect();
     // Growth from three voters to five cannot finish while a new voter is down, and a restart is safe without it.
-    let can_do_without = voters(nodes) >= 3 && !due.iter().all(|row| answers(row));
+    let can_do_without = voters(nodes) >= 3 && !due.iter().all(|row| is_responding(row));
     let row = due.first().filter(|_| !can_do_without)?;
     Some(tr!("node {node} has not been promoted to voter yet", node = row.id))
 }
@@ -135,7 +138,7 @@ fn pending_vote(nodes: &[NodeRow]) -> Option<String> {
 fn site_out_of_service(row: &SiteRow, nodes: &[NodeRow], node: Option<u64>) -> Option<String> {
     let (site, state) = (&row.id, row.now.state);
     let is_host = |host: &&NodeRow| host.site == *site && host.wished != "witness" && !host.leaving;
-    let hosts: Vec<_> = nodes.iter().filter(is_host).filter(|host| answers(host)).collect();
+    let hosts: Vec<_> = nodes.iter().filter(is_host).filter(|host| is_responding(host)).collect();
     let is_awaited = hosts.iter().any(|host| node.is_none_or(|node| host.id == node));
     match state {
         _ if hosts.is_empty() => None,
@@ -167,12 +170,12 @@ fn voters(nodes: &[NodeRow]) -> usize {
 }
 
 /// The log index that nodes must have applied, and the maximum age of their reports.
-struct Look {
+struct CatchUpTarget {
     wanted: u64,
     since: Duration,
 }
 
-impl Look {
+impl CatchUpTarget {
     /// Returns whether the node has reported since the command started.
     fn has_reported(&self, row: &NodeRow) -> bool {
         // The responding node has no heartbeat age for itself.
@@ -180,7 +183,7 @@ impl Look {
     }
 
     fn has_caught_up(&self, row: &NodeRow) -> bool {
-        answers(row)
+        is_responding(row)
             && self.has_reported(row)
             && row.applied.is_some_and(|applied| applied >= self.wanted)
     }
@@ -188,7 +191,7 @@ impl Look {
     /// Returns why the node is not ready, or `None` if it is.
     fn lacks(&self, row: &NodeRow) -> Option<String> {
         let node = row.id;
-        if !answers(row) {
+        if !is_responding(row) {
             return Some(tr!("node {node} does not answer", node));
         }
         if !self.has_reported(row) {
@@ -226,7 +229,7 @@ impl Look {
     }
 }
 
-fn answers(row: &NodeRow) -> bool {
+fn is_responding(row: &NodeRow) -> bool {
     matches!(row.state, "leading" | "following")
 }
 
@@ -260,7 +263,7 @@ mod tests {
 
     #[test]
     fn restart_waits_for_node_and_enough_voters() {
-        let look = Look { wanted: 100, since: Duration::from_secs(2) };
+        let look = CatchUpTarget { wanted: 100, since: Duration::from_secs(2) };
         let missing = |all: &[(u64, u64)]| look.missing(&nodes(all), Some(3)).expect("it is there");
         // Under load, no node has applied everything.
         assert_eq!(missing(&[(130, 10), (121, 900), (104, 700)]), None);

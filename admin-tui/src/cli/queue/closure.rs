@@ -15,10 +15,10 @@ use super::QueueRow;
 use super::read::read_queue;
 use crate::cli::consent::{Ask, Consent};
 use crate::cli::flow::{Act, Flow};
-use crate::cli::forecast::{Forecast, newcomers_words, offered_words, uncertain};
+use crate::cli::forecast::{Forecast, describe_arrivals, offered_words, preview_caveat};
 use crate::cli::length::Length;
 use crate::cli::plan::{Plan, Precondition, outline, stale};
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, Failure};
 use crate::options::Options;
 use crate::output::{AgentCounts, Facts, Freshness, ahead, duration, incomplete, time};
@@ -69,9 +69,9 @@ pub(super) fn steer(
     out: &mut dyn Write,
 ) -> Result<Answer, Failure> {
     let QueuePlanArgs { queue, expected, consent } = args;
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     if let Some((length, _)) = closing {
-        length.learn_clock(&conversation)?;
+        length.fetch_time_zone(&conversation)?;
     }
     let (freshness, row) = read_queue(&conversation, true, queue)?;
     let now = LogTime(freshness.now_ms);
@@ -161,16 +161,16 @@ impl QueuePlan {
                 // Without a preview, fall back to the queue's configured treatment.
                 let told = forecast.map(|told| told.newcomers(&config.id));
                 let told = told.filter(|told| !told.is_empty());
-                then.extend(told.unwrap_or_else(|| vec![newcomers_words(closed.as_ref())]));
+                then.extend(told.unwrap_or_else(|| vec![describe_arrivals(closed.as_ref())]));
                 then.extend(
-                    forecast.into_iter().flat_map(|told| told.newcomers_beside(&config.id)),
+                    forecast.into_iter().flat_map(|told| told.describe_other_arrivals(&config.id)),
                 );
                 then.extend(forecast.into_iter().flat_map(|told| present(&config.id, told)));
                 if let Some(until) = impact.closed_until_ms {
                     then.push(tr!("the closure until {time} is over then", time = time(until)));
                 }
                 if later.holds {
-                    then.extend(uncertain(forecast));
+                    then.extend(preview_caveat(forecast));
                 }
                 (vec![later], then)
             }
@@ -186,12 +186,12 @@ impl QueuePlan {
                     vec![tr!("takes contacts again, as its opening hours say").to_owned()];
                 if holds {
                     if let Some(told) = forecast {
-                        then.extend(told.newcomers_kept_out(&config.id));
-                        then.extend(told.newcomers_beside(&config.id));
+                        then.extend(told.describe_blocked_arrivals(&config.id));
+                        then.extend(told.describe_other_arrivals(&config.id));
                         // Callbacks that were waiting for the queue to open.
                         then.extend(offered_words(told.offered()));
                     }
-                    then.extend(uncertain(forecast));
+                    then.extend(preview_caveat(forecast));
                 }
                 (vec![Precondition { holds, text }], then)
             }
@@ -226,20 +226,20 @@ impl QueueRow {
     }
 
     /// Like `opens`, but `None` unless the queue was closed manually.
-    pub(crate) fn shut_until(&self) -> Option<u64> {
+    pub(crate) fn manually_closed_until(&self) -> Option<u64> {
         self.opens().filter(|_| self.closed_until_ms.is_some())
     }
 
     /// Describes the treatment of contacts that arrive while the queue is closed.
     pub(crate) fn newcomers(&self) -> String {
-        newcomers_words(self.closed.as_ref())
+        describe_arrivals(self.closed.as_ref())
     }
 }
 
 /// Describes the effect on contacts already in the queue, in the same wording as the supervisor web
 /// app.
 fn present(queue: &str, forecast: &Forecast) -> Vec<String> {
-    let (gone, (stay, with_agents)) = (forecast.flushed(), forecast.staying(queue));
+    let (gone, (stay, with_agents)) = (forecast.flushed(), forecast.remaining_contacts(queue));
     let mut all = Vec::new();
     if gone > 0 {
         all.push(tr!(

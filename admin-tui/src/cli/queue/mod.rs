@@ -14,13 +14,13 @@ use proto::stored::v1::overflow::Outcome as Overflow;
 use serde::Serialize;
 
 use super::effect::Effect;
-use crate::centre_file::{Written, written_queue};
-use crate::conversation::Conversation;
+use crate::centre_file::{Written, queue_file_form};
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::{
-    AgentCounts, Facts, Freshness, OutgoingMetrics, Printed, QueueMetrics, Table, ahead, duration,
-    incomplete, left, percent, print, right, time,
+    AgentCounts, Facts, Freshness, OutgoingMetrics, Printable, QueueMetrics, Table, ahead,
+    duration, incomplete, left, percent, print, right, time,
 };
 use crate::terminal::Terminal;
 use crate::values::parse_queue;
@@ -83,20 +83,20 @@ impl QueueVerb {
 
 fn list(options: &Options, read: ReadArgs) -> Result<String, Failure> {
     let ask = api::ListQueuesRequest { linearizable: read.linearizable, queue: None };
-    let answer = Conversation::open(options)?.read(ask)?;
+    let answer = ClusterConnection::open(options)?.read(ask)?;
     let freshness = Freshness::of(answer.freshness)?;
     let queues = answer.queues.into_iter().map(QueueRow::of).collect::<Result<_, _>>()?;
     print(&QueueList { freshness, queues }, options.output)
 }
 
 fn show(options: &Options, args: &QueueShowArgs) -> Result<String, Failure> {
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     let (freshness, stored) = read_queue(&conversation, args.read.linearizable, &args.queue)?;
     let config = stored.config.clone().unwrap_or_default();
-    let config = written_queue(config, stored.options)
+    let config = queue_file_form(config, stored.options)
         .map_err(|_| incomplete(tr!("has a configuration that this program does not know")))?;
     let queue = QueueRow::of(stored)?;
-    print(&QueueShown { freshness, queue, config }, options.output)
+    print(&QueueDetails { freshness, queue, config }, options.output)
 }
 
 #[derive(Debug, Serialize)]
@@ -180,7 +180,7 @@ impl QueueRow {
 
     /// Returns the number of waiting contacts including stranded ones, which keep their position.
     /// Site totals count them too.
-    pub(crate) fn all_waiting(&self) -> u32 {
+    pub(crate) fn total_waiting(&self) -> u32 {
         self.waiting.saturating_add(self.stranded)
     }
 
@@ -194,7 +194,7 @@ impl QueueRow {
 }
 
 /// Formats a duration, or returns an empty string for `None`.
-fn duration_or_nothing(ms: Option<u64>) -> String {
+fn duration_or_empty(ms: Option<u64>) -> String {
     ms.map(duration).unwrap_or_default()
 }
 
@@ -204,14 +204,14 @@ struct QueueList {
     queues: Vec<QueueRow>,
 }
 
-impl Printed for QueueList {
+impl Printable for QueueList {
     fn table(&self) -> String {
         let mut table = Table::new([
             left("QUEUE"),
             left("NAME"),
             left("OPEN").for_programs(),
             // Includes the end of a closure.
-            left("OPEN").for_people(),
+            left("OPEN").human_only(),
             right("WAITING"),
             right("OLDEST"),
             right("OFFERED"),
@@ -235,7 +235,7 @@ impl Printed for QueueList {
                     None => fixed(queue.open_text()).into(),
                 },
                 queue.waiting.to_string(),
-                duration_or_nothing(queue.oldest_wait_ms),
+                duration_or_empty(queue.oldest_wait_ms),
                 queue.offered.to_string(),
                 queue.connected.to_string(),
                 queue.stranded.to_string(),
@@ -252,14 +252,14 @@ impl Printed for QueueList {
 }
 
 #[derive(Debug, Serialize)]
-struct QueueShown {
+struct QueueDetails {
     freshness: Freshness,
     queue: QueueRow,
     /// The configuration in `centre.toml` form, with durations in milliseconds.
     config: Written,
 }
 
-impl Printed for QueueShown {
+impl Printable for QueueDetails {
     fn table(&self) -> String {
         let queue = &self.queue;
         let today = queue.metrics.today();

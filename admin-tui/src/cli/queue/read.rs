@@ -4,13 +4,13 @@ use acd::ids::QueueId;
 use language::tr;
 use proto::api::v1 as api;
 
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::output::Freshness;
 
 /// Reads a queue's status and its freshness.
 pub(in crate::cli) fn read_queue(
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     linearizable: bool,
     queue: &QueueId,
 ) -> Result<(Freshness, api::QueueStatus), Failure> {

@@ -15,12 +15,12 @@ use serde::Serialize;
 
 use super::{Clock, FileArgs, TimeArgs, parse_interval};
 use crate::cli::contact::{Attribute, Live, Record};
-use crate::cli::find::{Found, Hit};
-use crate::conversation::Conversation;
+use crate::cli::find::{Found, SearchHit};
+use crate::conversation::ClusterConnection;
 use crate::failure::Failure;
 use crate::options::{Options, Output, ReadArgs};
 use crate::output::{
-    Cell, Freshness, Heading, Kind, Printed, Sheet, Table, duration, incomplete, left, may_lack,
+    Cell, Freshness, Heading, Kind, Printable, Sheet, Table, duration, incomplete, left, may_lack,
     right, whole,
 };
 use crate::terminal::Terminal;
@@ -87,7 +87,7 @@ pub(super) fn run(
     args: &ContactsArgs,
     terminal: &mut dyn Terminal,
 ) -> Result<String, Failure> {
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     let is_for_people = options.output == Output::Table && args.file.file.is_none();
     let records = read(&conversation, args, is_for_people)?;
     let warning = records.warning();
@@ -97,7 +97,7 @@ pub(super) fn run(
 /// Reads the contacts that match `args`. If `is_for_people`, a customer also matches by the last
 /// digits of the number.
 pub(in crate::cli) fn read(
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     args: &ContactsArgs,
     is_for_people: bool,
 ) -> Result<Records, Failure> {
@@ -125,13 +125,13 @@ pub(in crate::cli) fn read(
     };
     let last = args.last as usize;
     let mut records = match is_for_people {
-        true => Records::read_by_end(conversation, request, last, clock)?,
+        true => Records::read_by_suffix(conversation, request, last, clock)?,
         false if args.file.file.is_some() => Records::export(conversation, request, last, clock)?,
         false => Records::read(conversation, request, last, clock)?,
     };
     records.to_call_back = args.call_back;
     if let Some(length) = args.by {
-        records.divide(length)?;
+        records.assign_intervals(length)?;
     }
     Ok(records)
 }
@@ -207,16 +207,16 @@ impl Recorded {
         until.saturating_sub(contact.entered_queue_ms)
     }
 
-    fn hit(self) -> Hit {
+    fn hit(self) -> SearchHit {
         let (waited_ms, Record { contact, attributes, .. }) = (self.waited_ms(), self.record);
         let ClosedContact { channel, queue, agent, outcome, arrived_ms, talk_ms, .. } = contact;
-        Hit {
+        SearchHit {
             arrived_ms: Some(arrived_ms),
             queue: Some(queue),
             agent,
             waited_ms: Some(waited_ms),
             talk_ms: Some(talk_ms),
-            ..Hit::contact(&self.contact, &channel.0, &attributes).in_state(&outcome.0)
+            ..SearchHit::contact(&self.contact, &channel.0, &attributes).in_state(&outcome.0)
         }
     }
 
@@ -229,7 +229,7 @@ impl Recorded {
 impl Records {
     /// Reads the `last` most recent matching contacts.
     pub(in crate::cli) fn read(
-        conversation: &Conversation,
+        conversation: &ClusterConnection,
         request: api::ListRecordsRequest,
         last: usize,
         clock: Clock,
@@ -239,7 +239,7 @@ impl Records {
 
     /// Like [`read`](Self::read), but audited as an export.
     pub(in crate::cli) fn export(
-        conversation: &Conversation,
+        conversation: &ClusterConnection,
         request: api::ListRecordsRequest,
         last: usize,
         clock: Clock,
@@ -296,7 +296,7 @@ impl Records {
     }
 
     /// Assigns each contact to the interval in which it closed.
-    fn divide(&mut self, length: Millis) -> Result<(), Failure> {
+    fn assign_intervals(&mut self, length: Millis) -> Result<(), Failure> {
         self.has_intervals = true;
         for recorded in &mut self.contacts {
             recorded.from_ms =
@@ -422,7 +422,7 @@ impl Records {
     fn all(&self) -> String {
         let mut table = Table::new([
             left("FROM").only_if(self.has_intervals),
-            left("ARRIVED").for_people(),
+            left("ARRIVED").human_only(),
             left("CLOSED").for_programs(),
             left("CONTACT"),
             left("CHANNEL"),
@@ -453,7 +453,7 @@ impl Records {
     }
 }
 
-impl Printed for Records {
+impl Printable for Records {
     fn table(&self) -> String {
         let mut text = if self.to_call_back { self.calls() } else { self.all() };
         text.push('\n');

@@ -18,9 +18,9 @@ use crate::failure::{ErrorCode, Failure};
 /// overhead takes a quarter.
 const FILES_BYTES_MAX: u64 = 18_000_000;
 /// The length of a line of encoded data (RFC 2045, section 6.8).
-const LINE: usize = 76;
+const ENCODED_LINE_LENGTH: usize = 76;
 /// The maximum size of a header's encoded word, in bytes before encoding (RFC 2047, section 2).
-const WORD: usize = 42;
+const ENCODED_WORD_BYTES_MAX: usize = 42;
 /// The MIME boundary, which cannot occur in Base64 data.
 const BOUNDARY: &str = "=_quorumcall_report";
 
@@ -103,26 +103,26 @@ fn message(recipients: &[String], subject: &str, files: &[(String, Vec<u8>)]) ->
         recipients.join(",\n "),
         encoded_words(subject),
     );
-    part(&mut message, "text/plain; charset=utf-8", "inline", list.as_bytes());
+    append_mime_part(&mut message, "text/plain; charset=utf-8", "inline", list.as_bytes());
     for (name, bytes) in files {
         let kind = match Path::new(name).extension().and_then(|ending| ending.to_str()) {
             Some("csv") => "text/csv; charset=utf-8",
             Some("xlsx") => "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
             _ => "application/octet-stream",
         };
-        part(&mut message, kind, &format!("attachment; {}", file_name(name)), bytes);
+        append_mime_part(&mut message, kind, &format!("attachment; {}", file_name(name)), bytes);
     }
     message.push_str(&format!("--{BOUNDARY}--\n"));
     message
 }
 
-fn part(message: &mut String, kind: &str, place: &str, bytes: &[u8]) {
+fn append_mime_part(message: &mut String, kind: &str, place: &str, bytes: &[u8]) {
     message.push_str(&format!(
         "--{BOUNDARY}\nContent-Type: {kind}\nContent-Disposition: {place}\n\
          Content-Transfer-Encoding: base64\n\n"
     ));
     // Each chunk encodes to one full line.
-    for line in bytes.chunks(LINE / 4 * 3) {
+    for line in bytes.chunks(ENCODED_LINE_LENGTH / 4 * 3) {
         message.push_str(&BASE64.encode(line));
         message.push('\n');
     }
@@ -135,7 +135,7 @@ fn encoded_words(text: &str) -> String {
     }
     let mut words = vec![String::new()];
     for char in text.chars() {
-        if words.last().is_some_and(|word| word.len() + char.len_utf8() > WORD) {
+        if words.last().is_some_and(|word| word.len() + char.len_utf8() > ENCODED_WORD_BYTES_MAX) {
             words.push(String::new());
         }
         if let Some(word) = words.last_mut() {

@@ -12,7 +12,7 @@ use std::path::PathBuf;
 
 use acd::time::{LogTime, Millis};
 use clap::{Args, Subcommand};
-use hours::{InvalidZone, OutOfTime, Zone, part_starts, week_starts};
+use hours::{InvalidZone, TimeOutOfRange, Zone, part_starts, week_starts};
 use jiff::Timestamp;
 use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
@@ -24,11 +24,11 @@ pub(super) use self::contacts::{Records, read as read_contacts};
 use self::mail::MailArgs;
 use self::numbers::{NumbersArgs, QueuesArgs};
 use super::effect::Effect;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
 use crate::output::{
-    CsvStyle, Printed, Separator, Sheet, SheetKind, chosen_zone, incomplete, plain, print,
+    CsvStyle, Printable, Separator, Sheet, SheetKind, chosen_zone, incomplete, plain, print,
 };
 use crate::terminal::Terminal;
 use crate::values::parse_span;
@@ -138,7 +138,7 @@ impl Clock {
         self.now_ms.saturating_sub(length.0)
     }
 
-    pub(super) fn of(conversation: &Conversation, read: ReadArgs) -> Result<Self, Failure> {
+    pub(super) fn of(conversation: &ClusterConnection, read: ReadArgs) -> Result<Self, Failure> {
         let ask = api::GetClusterRequest { linearizable: read.linearizable };
         let answer = conversation.read(ask)?;
         let zone = answer.cluster.map(|cluster| cluster.time_zone).unwrap_or_default();
@@ -202,7 +202,7 @@ impl Clock {
             _ => part_starts(&self.zone, &at, length),
         };
         let starts =
-            starts.map_err(|OutOfTime| incomplete(tr!("has a time beyond the year 2999")))?;
+            starts.map_err(|TimeOutOfRange| incomplete(tr!("has a time beyond the year 2999")))?;
         let starts = starts.into_iter().take_while(|start| start.0 <= ms);
         Ok(starts.last().map_or(ms, |start| start.0))
     }
@@ -263,7 +263,7 @@ impl FileArgs {
     pub(super) fn give(
         &self,
         options: &Options,
-        answer: &impl Printed,
+        answer: &impl Printable,
         sheet: impl FnOnce() -> Sheet,
         warning: Option<&str>,
         terminal: &mut dyn Terminal,

@@ -11,12 +11,12 @@ use serde::Serialize;
 
 use super::row::{self, Row};
 use super::{Clock, FileArgs, TimeArgs, parse_interval};
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::Failure;
 use crate::labels;
 use crate::options::{Options, ReadArgs};
 use crate::output::{
-    Cell, Column, Freshness, Heading, Kind, OutgoingCounters, Printed, Sheet, Table, duration,
+    Cell, Column, Freshness, Heading, Kind, OutgoingCounters, Printable, Sheet, Table, duration,
     left, percent, right,
 };
 use crate::terminal::Terminal;
@@ -67,7 +67,7 @@ pub(super) fn run(
     repeat_days: Option<u32>,
     terminal: &mut dyn Terminal,
 ) -> Result<String, Failure> {
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     let clock = Clock::of(&conversation, args.read)?;
     let (from_ms, to_ms) = clock.range(&args.time);
     let request = api::GetReportRequest {
@@ -90,7 +90,7 @@ pub(super) fn run(
         compared_with: args.compare,
         repeat_days,
         of_calls: args.calls,
-        behind: contacts_behind(subject, args, repeat_days),
+        behind: drill_down_command(subject, args, repeat_days),
         clock,
     };
     let sheet = || report.sheet(from_ms);
@@ -98,7 +98,7 @@ pub(super) fn run(
 }
 
 /// Returns the command line that lists the contacts behind a figure in the report.
-fn contacts_behind(
+fn drill_down_command(
     subject: api::ReportSubject,
     args: &NumbersArgs,
     repeat_days: Option<u32>,
@@ -174,7 +174,7 @@ impl Report {
                 sums.transferred.to_string(),
             ]
         };
-        self.rows_of(columns, cells).text("nothing happened in that time")
+        self.build_table(columns, cells).text("nothing happened in that time")
     }
 
     fn repeats(&self) -> String {
@@ -202,7 +202,7 @@ impl Report {
                 unknown.to_string(),
             ]
         };
-        self.rows_of(columns, cells).text("nothing happened in that time")
+        self.build_table(columns, cells).text("nothing happened in that time")
     }
 
     fn calls(&self) -> String {
@@ -212,7 +212,7 @@ impl Report {
             let start = self.start(row);
             [start, row.id.clone(), calls.to_string(), reached.to_string(), duration(talk_ms)]
         };
-        self.rows_of(columns, cells).text("nothing happened in that time")
+        self.build_table(columns, cells).text("nothing happened in that time")
     }
 
     fn agents(&self) -> String {
@@ -247,12 +247,12 @@ impl Report {
                 row::reasons(row),
             ]
         };
-        self.rows_of(columns, cells).text("nobody was there in that time")
+        self.build_table(columns, cells).text("nobody was there in that time")
     }
 
     /// Builds the table. The first two cells identify a row; the others are followed by the
     /// comparison period's figure in brackets, if there is one.
-    fn rows_of<const N: usize>(
+    fn build_table<const N: usize>(
         &self,
         columns: [Column; N],
         cells: impl Fn(&Row) -> [String; N],
@@ -279,15 +279,15 @@ impl Report {
 
     /// Builds the spreadsheet, with all counters.
     fn sheet(&self, from_ms: u64) -> Sheet {
-        let mut numbers = row::of_contacts();
+        let mut numbers = row::contact_columns();
         if self.of_agents {
             numbers.extend(row::of_agents(&self.rows));
         }
         if self.repeat_days.is_some() {
-            numbers.extend(row::of_repeats());
+            numbers.extend(row::repeat_columns());
         }
         // Append newer columns, so that existing ones keep their positions.
-        let groups = [numbers, row::of_service_levels(), row::of_calls()];
+        let groups = [numbers, row::service_level_columns(), row::of_calls()];
         let mut columns = vec![Heading::new("from", Kind::Time), Heading::new("id", Kind::Text)];
         for group in &groups {
             columns.extend(group.iter().map(|column| column.heading.clone()));
@@ -320,7 +320,7 @@ impl Report {
     }
 }
 
-impl Printed for Report {
+impl Printable for Report {
     fn table(&self) -> String {
         let rows = match (self.of_agents, self.repeat_days) {
             _ if self.of_calls => self.calls(),

@@ -48,7 +48,7 @@ impl Column {
 }
 
 /// Returns the columns for contact counters.
-pub(super) fn of_contacts() -> Vec<Column> {
+pub(super) fn contact_columns() -> Vec<Column> {
     let count = |name: &str, count: fn(&QueueSums) -> u32| {
         Column::new(name, Kind::Count, move |row| Cell::Count(count(row.contacts.sums()).into()))
     };
@@ -87,7 +87,7 @@ pub(super) fn of_contacts() -> Vec<Column> {
 }
 
 /// Returns the columns for the alternative service level formulas.
-pub(super) fn of_service_levels() -> Vec<Column> {
+pub(super) fn service_level_columns() -> Vec<Column> {
     let level = |name: &str, level: fn(ServiceLevel) -> Ratio| {
         Column::new(name, Kind::Share, move |row| {
             let level = level(row.contacts.sums().service_level());
@@ -144,7 +144,7 @@ pub(super) fn of_agents(rows: &[Row]) -> Vec<Column> {
 }
 
 /// Returns the columns for repeat contacts and first-contact resolution.
-pub(super) fn of_repeats() -> Vec<Column> {
+pub(super) fn repeat_columns() -> Vec<Column> {
     let count = |name: &str, count: fn(&RepeatSums) -> u32| {
         Column::new(name, Kind::Count, move |row| Cell::Count(count(&repeats(row)).into()))
     };

@@ -9,16 +9,16 @@ use proto::stored::v1::site_state::State;
 use serde::Serialize;
 
 use crate::cli::status::{Drain, node_at};
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::Failure;
 use crate::labels;
 use crate::output::{AgentCounts, Facts, Freshness, Table, incomplete, left, percent, right};
 
 /// The scenario that a plan compares with the current state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::cli) enum Compared {
+pub(in crate::cli) enum ImpactScenario {
     /// The site's agents stop working.
-    Without,
+    WithoutSite,
     /// The site's agents receive offers again.
     With,
 }
@@ -115,7 +115,7 @@ pub(in crate::cli) struct Progress {
 
 /// Reads the impact and its freshness.
 pub(in crate::cli) fn read(
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     site: &SiteId,
     linearizable: bool,
 ) -> Result<(Freshness, Impact), Failure> {
@@ -208,10 +208,10 @@ impl Impact {
     }
 
     /// Adds the current state and the resulting load to `facts`.
-    pub(in crate::cli) fn tell(&self, facts: &mut Facts, compared: Compared) {
+    pub(in crate::cli) fn tell(&self, facts: &mut Facts, compared: ImpactScenario) {
         let then = match compared {
-            Compared::Without => self.load_then,
-            Compared::With => self.load_back,
+            ImpactScenario::WithoutSite => self.load_then,
+            ImpactScenario::With => self.load_back,
         };
         let silent = if self.silent { format!(", {}", tr!("silent")) } else { String::new() };
         facts
@@ -228,11 +228,11 @@ impl Impact {
             )
             .fact("load", format!("{} → {}", load(self.load_now), load(then)))
             .fact("quorum", self.quorum.words())
-            .fact("leader", self.progress().leader_words());
+            .fact("leader", self.progress().describe_leader());
     }
 
     /// Describes the effect of the loss on the site's agents.
-    pub(in crate::cli) fn unreachable_words(&self) -> String {
+    pub(in crate::cli) fn describe_unreachable(&self) -> String {
         let agents = self.agents.logged_in();
         tr!(
             "its {agents} agent is unreachable until they log in elsewhere"
@@ -243,7 +243,7 @@ impl Impact {
 
     /// Describes the available agents that the site's return adds. Returns `None` if there are
     /// none.
-    pub(in crate::cli) fn brought_back_words(&self) -> Option<String> {
+    pub(in crate::cli) fn describe_restored_agents(&self) -> Option<String> {
         let free = self.agents.out_of_service;
         (free > 0).then(|| {
             tr!(
@@ -255,10 +255,10 @@ impl Impact {
     }
 
     /// Formats the table of affected queues.
-    pub(in crate::cli) fn table(&self, compared: Compared) -> String {
+    pub(in crate::cli) fn table(&self, compared: ImpactScenario) -> String {
         let agents_left = match compared {
-            Compared::Without => right("LEFT"),
-            Compared::With => right("LEFT").for_programs(),
+            ImpactScenario::WithoutSite => right("LEFT"),
+            ImpactScenario::With => right("LEFT").for_programs(),
         };
         let mut table = Table::new([
             left("QUEUE"),
@@ -267,8 +267,8 @@ impl Impact {
             right("THERE"),
             right("AGENTS THERE"),
             agents_left,
-            right("FREE").for_people(),
-            right("LOAD").for_people(),
+            right("FREE").human_only(),
+            right("LOAD").human_only(),
             right("LEFT FREE").for_programs(),
             right("LOAD NOW").for_programs(),
             right("LOAD THEN").for_programs(),
@@ -276,8 +276,8 @@ impl Impact {
         for queue in &self.queues {
             let (there, elsewhere) = (&queue.agents_there, &queue.agents_elsewhere);
             let (free, after) = match compared {
-                Compared::Without => (elsewhere.free, queue.load_then),
-                Compared::With => {
+                ImpactScenario::WithoutSite => (elsewhere.free, queue.load_then),
+                ImpactScenario::With => {
                     (elsewhere.free + there.free + there.out_of_service, queue.load_back)
                 }
             };
@@ -356,7 +356,7 @@ impl Quorum {
     }
 
     /// Returns a warning if the nodes of drained sites must stay running.
-    pub(in crate::cli) fn drained_too(&self) -> Option<String> {
+    pub(in crate::cli) fn drained_sites_warning(&self) -> Option<String> {
         let drained = self.drained_needed.join(", ");
         (!drained.is_empty()).then(|| {
             tr!(
@@ -369,7 +369,7 @@ impl Quorum {
 
     /// Explains why automatic failover is impossible with voters at exactly two sites. Returns
     /// `None` otherwise.
-    pub(in crate::cli) fn two_cities(&self) -> Option<String> {
+    pub(in crate::cli) fn two_sites_warning(&self) -> Option<String> {
         let [one, other] = &self.voter_sites[..] else {
             return None;
         };
@@ -400,7 +400,7 @@ impl Progress {
         )
     }
 
-    pub(in crate::cli) fn leader_words(&self) -> String {
+    pub(in crate::cli) fn describe_leader(&self) -> String {
         match self.leader {
             Some(node) => node_at(node, self.leader_site.as_deref()),
             None => tr!("NONE known").into(),

@@ -22,21 +22,21 @@ use serde::Serialize;
 use super::effect::Effect;
 use super::status::{IslandRow, SiteRow, Status, Unreachable};
 use crate::cli::consent::Consent;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Facts, Freshness, Printed, ahead, duration, percent, print};
+use crate::output::{Facts, Freshness, Printable, ahead, duration, percent, print};
 use crate::terminal::Terminal;
 use crate::values::{parse_site, parse_span};
 use impact::Progress;
 use plan::Action;
 
-pub(super) use impact::{Compared, Impact, load, read as read_impact};
+pub(super) use impact::{Impact, ImpactScenario, load, read as read_impact};
 
 /// How long offers may keep ringing during a planned failover: enough for agents to answer.
 const FAILOVER_DEADLINE: Millis = Millis::seconds(30);
 /// The default duration of a drained site's cordon: one shift.
-const EXPIRY: Millis = Millis::hours(8);
+const DEFAULT_CORDON_EXPIRY: Millis = Millis::hours(8);
 
 /// What to do with sites.
 #[derive(Debug, Subcommand)]
@@ -144,7 +144,7 @@ impl SiteVerb {
                 return print(&list, options.output).map(Answer::from);
             }
             Self::Show(args) => {
-                return print(&SiteShown::read(options, args)?, options.output).map(Answer::from);
+                return print(&SiteDetails::read(options, args)?, options.output).map(Answer::from);
             }
             Self::Drain(args) => {
                 let SiteDrainArgs { plan, deadline, expiry, callback, force, wait } = args;
@@ -157,7 +157,8 @@ impl SiteVerb {
                 (plan, Action::DeclareLost, false)
             }
             Self::Failover(SiteFailoverArgs { plan, unplanned: false, wait }) => {
-                let action = Action::Failover { deadline: FAILOVER_DEADLINE, expiry: EXPIRY };
+                let action =
+                    Action::Failover { deadline: FAILOVER_DEADLINE, expiry: DEFAULT_CORDON_EXPIRY };
                 (plan, action, *wait)
             }
             Self::Return(plan) => (plan, Action::Return, false),
@@ -172,14 +173,14 @@ struct SiteList {
     sites: Vec<SiteRow>,
 }
 
-impl Printed for SiteList {
+impl Printable for SiteList {
     fn table(&self) -> String {
         format!("{}\n{}", SiteRow::table(&self.sites), self.freshness.line())
     }
 }
 
 #[derive(Debug, Serialize)]
-struct SiteShown {
+struct SiteDetails {
     freshness: Freshness,
     site: SiteRow,
     /// The remaining work. `None` if the site has no drain.
@@ -188,7 +189,7 @@ struct SiteShown {
     island: Option<IslandRow>,
 }
 
-impl SiteShown {
+impl SiteDetails {
     fn read(options: &Options, args: &SiteShowArgs) -> Result<Self, Failure> {
         let status = Status::read_with_islands(options, args.read)?;
         let freshness = status.freshness().clone();
@@ -204,7 +205,7 @@ impl SiteShown {
         })?;
         let progress = match site.drain {
             Some(_) => {
-                let conversation = Conversation::open(options)?;
+                let conversation = ClusterConnection::open(options)?;
                 let (_, impact) = impact::read(&conversation, &args.site, args.read.linearizable)?;
                 Some(impact.progress())
             }
@@ -214,7 +215,7 @@ impl SiteShown {
     }
 }
 
-impl Printed for SiteShown {
+impl Printable for SiteDetails {
     fn table(&self) -> String {
         let site = &self.site;
         let now_ms = self.freshness.now_ms;
@@ -238,7 +239,7 @@ impl Printed for SiteShown {
             facts.fact("drain", drain.words(now_ms));
         }
         if let Some(progress) = &self.progress {
-            facts.fact("left there", progress.words()).fact("leader", progress.leader_words());
+            facts.fact("left there", progress.words()).fact("leader", progress.describe_leader());
         }
         for Unreachable { site, until_ms } in &site.unreachable {
             let again = ahead(*until_ms, now_ms);

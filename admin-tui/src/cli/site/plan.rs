@@ -6,8 +6,8 @@ use acd::time::Millis;
 use language::{fixed, tr};
 use serde::Serialize;
 
-use super::impact::{Compared, Impact};
-use crate::cli::forecast::{Forecast, offered_words, uncertain};
+use super::impact::{Impact, ImpactScenario};
+use crate::cli::forecast::{Forecast, offered_words, preview_caveat};
 use crate::cli::plan::{Plan, Precondition, outline};
 use crate::failure::{ErrorCode, Failure};
 use crate::output::{Facts, Freshness, duration, plain};
@@ -152,7 +152,7 @@ impl Plan for SitePlan {
     fn obstacle(&self) -> Option<Failure> {
         let failed: Vec<_> = self.preconditions.iter().filter(|p| !p.holds).collect();
         let first = failed.first()?;
-        let remedy = match self.impact.quorum.two_cities() {
+        let remedy = match self.impact.quorum.two_sites_warning() {
             Some(why) if !self.impact.quorum.kept => why,
             _ => tr!("`quorumcall site show {site}` shows the current state", site = self.site),
         };
@@ -168,8 +168,8 @@ impl Plan for SitePlan {
         let outline = outline(&self.preconditions, &self.consequences);
         let mut facts = Facts::default();
         let compared = match self.action {
-            "cancel-drain" | "return" => Compared::With,
-            _ => Compared::Without,
+            "cancel-drain" | "return" => ImpactScenario::With,
+            _ => ImpactScenario::WithoutSite,
         };
         self.impact.tell(&mut facts, compared);
         format!(
@@ -281,7 +281,7 @@ fn consequences(
     let mut all = Vec::new();
     match action {
         Action::Drain { deadline, expiry, callback, force } => {
-            all.extend(drained(impact, leads, deadline, expiry));
+            all.extend(drain_consequences(impact, leads, deadline, expiry));
             if callback {
                 all.push(tr!(
                     "calls and chats that wait then with their media there are called back ({count} \
@@ -303,7 +303,7 @@ fn consequences(
             });
         }
         Action::Failover { deadline, expiry } => {
-            all.extend(drained(impact, leads, deadline, expiry));
+            all.extend(drain_consequences(impact, leads, deadline, expiry));
             let spared =
                 tr!("conversations are never cut: once it is drained, it can be switched off");
             all.push(spared.into());
@@ -311,7 +311,7 @@ fn consequences(
         }
         Action::CancelDrain => all.push(tr!("it gets work again").into()),
         Action::DeclareLost => {
-            all.push(impact.unreachable_words());
+            all.push(impact.describe_unreachable());
             all.push(tr!(
                 "{offered} offer goes back to its place at once"
                     | "{offered} offers go back to their places at once",
@@ -322,7 +322,7 @@ fn consequences(
                     | "{talking} conversations go on if their talk path is up, and count as orphans",
                 talking = impact.talking
             ));
-            all.extend(forecast.and_then(Forecast::stranded_words));
+            all.extend(forecast.and_then(Forecast::describe_stranded));
             if leaves_callbacks {
                 let called = tr!(
                     "another city calls the customers whom its lost connector was calling back: FIRST \
@@ -350,19 +350,24 @@ fn consequences(
     }
     let gets_work = matches!(action, Action::CancelDrain | Action::Return);
     if gets_work {
-        all.extend(impact.brought_back_words());
+        all.extend(impact.describe_restored_agents());
         all.extend(forecast.and_then(|told| offered_words(told.offered())));
     }
-    all.extend(uncertain(forecast));
+    all.extend(preview_caveat(forecast));
     if !gets_work {
-        all.extend(left_alone(impact));
-        all.extend(impact.quorum.drained_too());
-        all.extend(impact.quorum.two_cities());
+        all.extend(unserved_warnings(impact));
+        all.extend(impact.quorum.drained_sites_warning());
+        all.extend(impact.quorum.two_sites_warning());
     }
     all
 }
 
-fn drained(impact: &Impact, leads: bool, deadline: Millis, expiry: Millis) -> Vec<String> {
+fn drain_consequences(
+    impact: &Impact,
+    leads: bool,
+    deadline: Millis,
+    expiry: Millis,
+) -> Vec<String> {
     let mut all = vec![tr!("no new work there from now on").to_owned()];
     if leads {
         let leader = match impact.quorum.answer_elsewhere {
@@ -384,7 +389,7 @@ fn drained(impact: &Impact, leads: bool, deadline: Millis, expiry: Millis) -> Ve
 }
 
 /// Returns warnings about work that the remaining agents cannot handle.
-fn left_alone(impact: &Impact) -> Vec<String> {
+fn unserved_warnings(impact: &Impact) -> Vec<String> {
     let nobody = impact.queues.iter().filter(|queue| queue.agents_elsewhere.logged_in() == 0);
     let nobody: Vec<_> = nobody.map(|queue| queue.queue.as_str()).collect();
     let mut all = Vec::new();

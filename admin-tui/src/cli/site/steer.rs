@@ -10,36 +10,36 @@ use super::SitePlanArgs;
 use super::impact::{self, Impact};
 use super::plan::{Action, SitePlan};
 use super::wait;
-use crate::cli::audit::name_who;
+use crate::cli::audit::attribute_stale_plan;
 use crate::cli::consent::Ask;
 use crate::cli::flow::{Flow, Proposal, Sent};
 use crate::cli::forecast::Forecast;
 use crate::cli::outcome::Outcome;
 use crate::cli::plan::{Plan, stale};
-use crate::cli::status::cluster_now;
-use crate::conversation::Conversation;
+use crate::cli::status::read_cluster_linearizable;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Printed, plain};
+use crate::output::{Printable, plain};
 use crate::terminal::Terminal;
 
 /// The feature level from which other sites take over the callbacks of a site that is declared
 /// lost. From this level, a site that is already lost can therefore still be declared lost.
-const CALLBACKS_LEFT_SINCE: u32 = 3;
+const CALLBACK_TAKEOVER_LEVEL: u32 = 3;
 
 /// The shortest possible deadline.
-const MOMENT: Millis = Millis(1);
+const DEADLINE_MIN: Millis = Millis(1);
 
 /// A plan and its outcome.
 #[derive(Debug, Serialize)]
-struct Report {
+struct SiteOperationReport {
     plan: SitePlan,
     outcome: Outcome,
     /// The site's current state, if known.
     state: Option<&'static str>,
 }
 
-impl Printed for Report {
+impl Printable for SiteOperationReport {
     fn table(&self) -> String {
         let state = self.state.map(|state| tr!("it is {state}", state = fixed(state)));
         let state = state.map(|state| format!("; {state}")).unwrap_or_default();
@@ -57,13 +57,13 @@ pub(super) fn steer(
     out: &mut dyn Write,
 ) -> Result<Answer, Failure> {
     let SitePlanArgs { site, expected, consent } = args;
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     let (freshness, found) = impact::read(&conversation, site, true)?;
     let leaves_callbacks = action == Action::DeclareLost
-        && cluster_now(&conversation)?.version >= CALLBACKS_LEFT_SINCE;
+        && read_cluster_linearizable(&conversation)?.version >= CALLBACK_TAKEOVER_LEVEL;
     // Preview the deadline as if it were now, since future calls are unknown.
-    let command = action.with_deadline(MOMENT).command(site.clone(), found.revision);
-    let forecast = Forecast::after(&conversation, [&command], MOMENT);
+    let command = action.with_deadline(DEADLINE_MIN).command(site.clone(), found.revision);
+    let forecast = Forecast::after(&conversation, [&command], DEADLINE_MIN);
     let plan = SitePlan::new(site, action, freshness, found, leaves_callbacks, forecast.as_ref());
     let stale = stale(&tr!("site {site}", site), plan.revision, *expected);
     let proposal = Proposal {
@@ -71,7 +71,7 @@ pub(super) fn steer(
         obstacle: stale.or_else(|| plan.obstacle()),
         ask: Ask::Name { name: site.to_string(), deed: action.deed() },
         needs_reason: action.needs_reason(),
-        report: Report { plan, outcome: Outcome::planned(), state: None },
+        report: SiteOperationReport { plan, outcome: Outcome::planned(), state: None },
     };
     let flow = Flow { options, consent, terminal, out };
     flow.carry_out(proposal, |report, reason, terminal| {
@@ -85,10 +85,15 @@ pub(super) fn steer(
                 if let Ok((_, now)) = impact::read(&conversation, site, true) {
                     failure.why = plain(&changes(&report.plan.impact, &now)).into_owned();
                 }
-                name_who(failure, &conversation, &command, report.plan.freshness.now_ms);
+                attribute_stale_plan(
+                    failure,
+                    &conversation,
+                    &command,
+                    report.plan.freshness.now_ms,
+                );
             }
             Some(_) => {}
-            None if wait => match wait::until_drained(&conversation, site, terminal) {
+            None if wait => match wait::wait_until_drained(&conversation, site, terminal) {
                 Ok(()) => report.state = Some("drained"),
                 Err(ended) => failure = Some(ended),
             },

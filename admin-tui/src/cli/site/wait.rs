@@ -9,22 +9,22 @@ use proto::api::v1 as api;
 use tokio::time::sleep;
 
 use super::impact::Impact;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::output::{plain, time};
 use crate::stop::Stop;
 use crate::terminal::Terminal;
 
 /// The polling interval.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Waits until a site is drained, reporting progress.
 ///
 /// # Errors
 ///
 /// Fails if the drain ends before the site is drained, or on Ctrl-C.
-pub(super) fn until_drained(
-    conversation: &Conversation,
+pub(super) fn wait_until_drained(
+    conversation: &ClusterConnection,
     site: &SiteId,
     terminal: &mut dyn Terminal,
 ) -> Result<(), Failure> {
@@ -53,7 +53,7 @@ async fn follow(client: Client, site: &SiteId, terminal: &mut dyn Terminal) -> R
                 let (_, now) = Impact::of(answer)?;
                 match now.state {
                     "drained" => return Ok(()),
-                    "draining" => draining(&now),
+                    "draining" => drain_progress(&now),
                     state => return Err(not_drained(site, state)),
                 }
             }
@@ -70,12 +70,12 @@ async fn follow(client: Client, site: &SiteId, terminal: &mut dyn Terminal) -> R
         tokio::select! {
             biased;
             () = stop.asked() => return Err(interrupted(site)),
-            () = sleep(LOOK_EVERY) => {}
+            () = sleep(POLL_INTERVAL) => {}
         }
     }
 }
 
-fn draining(now: &Impact) -> String {
+fn drain_progress(now: &Impact) -> String {
     let left = now.progress().words();
     match &now.drain {
         Some(drain) if !drain.deadline_passed => {

@@ -17,7 +17,7 @@ use serde::Serialize;
 
 use super::secret;
 use crate::failure::{ErrorCode, Failure};
-use crate::output::{Facts, Printed, time};
+use crate::output::{Facts, Printable, time};
 
 /// A summary of a backup's contents.
 #[derive(Debug, Serialize)]
@@ -53,7 +53,7 @@ pub(super) struct Summary {
     encrypted: bool,
 }
 
-impl Printed for Summary {
+impl Printable for Summary {
     fn table(&self) -> String {
         let mut facts = Facts::default();
         let key = match self.authority {
@@ -120,9 +120,9 @@ pub(super) fn open(path: &Path) -> Result<File, Failure> {
 }
 
 /// Counts the bytes that are read, because a pipe has no size.
-struct Counted(File, Rc<Cell<u64>>);
+struct CountingReader(File, Rc<Cell<u64>>);
 
-impl Read for Counted {
+impl Read for CountingReader {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         let read = self.0.read(buffer)?;
         self.1.set(self.1.get() + read as u64);
@@ -140,7 +140,7 @@ pub(super) fn read(
     let failed = |error: io::Error| Failure::unreadable(path, &error);
     let bytes = Rc::new(Cell::new(0));
     let (encrypted, file) =
-        encrypted::is_encrypted(Counted(file, bytes.clone())).map_err(failed)?;
+        encrypted::is_encrypted(CountingReader(file, bytes.clone())).map_err(failed)?;
     let candidates = if encrypted { candidates(&passphrase()?) } else { Vec::new() };
     let mut file = encrypted::open_with_any(file, &candidates).map_err(|why| match why {
         Unreadable::Io(error) => failed(error),
@@ -182,18 +182,19 @@ impl<'a> Verifier<'a> {
             match item {
                 Item::Head(found) => *head = Some(found),
                 Item::State(bytes) => {
-                    let so_far = restorer.take().ok_or(Unread::State(tr!("it is torn").into()))?;
+                    let so_far =
+                        restorer.take().ok_or(BackupReadError::State(tr!("it is torn").into()))?;
                     let more = so_far.push(&bytes);
-                    *restorer = Some(more.map_err(|why| Unread::State(why.to_string()))?);
+                    *restorer = Some(more.map_err(|why| BackupReadError::State(why.to_string()))?);
                 }
                 Item::Authority(_) => *authority = true,
                 Item::Segment(_) | Item::Records(_) | Item::End(_) => {}
             }
-            Ok::<_, Unread>(())
+            Ok::<_, BackupReadError>(())
         });
         pushed.map_err(|why| match why {
-            Unread::Backup(why) => damaged(path, &why.to_string()),
-            Unread::State(why) => damaged_state(path, &why),
+            BackupReadError::Backup(why) => damaged(path, &why.to_string()),
+            BackupReadError::State(why) => damaged_state(path, &why),
         })
     }
 
@@ -239,18 +240,18 @@ fn damaged_state(path: &Path, why: &str) -> Failure {
 
 impl Summary {
     /// Returns whether the backup contains the CA key.
-    pub(super) fn has_authority(&self) -> bool {
+    pub(super) fn has_ca_key(&self) -> bool {
         self.authority
     }
 }
 
 /// Why a backup cannot be read.
-enum Unread {
+enum BackupReadError {
     Backup(BadBackup),
     State(String),
 }
 
-impl From<BadBackup> for Unread {
+impl From<BadBackup> for BackupReadError {
     fn from(bad: BadBackup) -> Self {
         Self::Backup(bad)
     }

@@ -69,7 +69,7 @@ fn parse_admin(text: &str) -> Result<PrincipalId, String> {
 }
 
 /// Returns the path of the erasure list, prompting an interactive user if none was given.
-fn list_of_erased(
+fn erasure_list_path(
     given: Option<&PathBuf>,
     terminal: &mut dyn Terminal,
 ) -> io::Result<Option<PathBuf>> {
@@ -83,9 +83,9 @@ fn list_of_erased(
 
 /// Descriptors that the daemon inherits in place of streams that this process has consumed.
 #[derive(Default)]
-struct Inherited(Vec<OwnedFd>);
+struct InheritedFds(Vec<OwnedFd>);
 
-impl Inherited {
+impl InheritedFds {
     /// Returns the path under which the daemon can open `file`.
     fn pass(&mut self, file: &File) -> io::Result<PathBuf> {
         // Unlike `try_clone`, `dup` does not set close-on-exec.
@@ -107,7 +107,7 @@ impl Inherited {
 pub(super) fn run(args: &RestoreArgs, terminal: &mut dyn Terminal) -> Result<String, Failure> {
     let unreadable = |error| Failure::unreadable(&args.file, &error);
     let mut backup = file::open(&args.file)?;
-    let (mut inherited, mut backup_path) = (Inherited::default(), args.file.clone());
+    let (mut inherited, mut backup_path) = (InheritedFds::default(), args.file.clone());
     // Copy even a regular file on standard input: under `runuser`, the daemon may lack permission
     // to reopen it.
     let is_device = backup.metadata().map_err(unreadable)?.file_type().is_char_device();
@@ -119,14 +119,14 @@ pub(super) fn run(args: &RestoreArgs, terminal: &mut dyn Terminal) -> Result<Str
     let mut passphrase = None;
     let summary =
         file::read(&args.file, backup, || Ok(passphrase.insert(ask(Opens::Backup)?).clone()))?;
-    let needs_key = summary.has_authority() && !args.new_authority && args.authority.is_none();
+    let needs_key = summary.has_ca_key() && !args.new_authority && args.authority.is_none();
     if needs_key && passphrase.is_none() {
         passphrase = Some(ask(Opens::Key)?);
     }
     let not_restored = |why: String, remedy: &str| {
         Failure::new(ErrorCode::NotRestored, tr!("the backup was not restored"), why, remedy)
     };
-    let daemon = Daemon::this_program()
+    let daemon = Daemon::for_current_exe()
         .map_err(|error| not_restored(error.to_string(), tr!("run quorumcall by its full path")))?;
     let mut command = daemon.command("restore");
     command.arg(backup_path).arg("--data").arg(&args.data);
@@ -144,7 +144,7 @@ pub(super) fn run(args: &RestoreArgs, terminal: &mut dyn Terminal) -> Result<Str
     if let Some(authority) = &args.authority {
         command.arg("--authority").arg(inherited.argument(authority).map_err(system)?);
     }
-    if let Some(list) = list_of_erased(args.erased.as_ref(), terminal).map_err(system)? {
+    if let Some(list) = erasure_list_path(args.erased.as_ref(), terminal).map_err(system)? {
         command.arg("--erased").arg(inherited.argument(&list).map_err(system)?);
     }
     if args.new_authority {
@@ -195,7 +195,7 @@ mod tests {
     fn who_types_the_command_is_asked_for_the_list_of_erased_customers() {
         let list = |given: Option<&str>, answer| {
             let given = given.map(PathBuf::from);
-            let list = list_of_erased(given.as_ref(), &mut Person(answer)).expect("an answer");
+            let list = erasure_list_path(given.as_ref(), &mut Person(answer)).expect("an answer");
             list.map(|file| file.display().to_string())
         };
         assert_eq!(list(None, Some("erased.txt")).as_deref(), Some("erased.txt"));

@@ -15,7 +15,7 @@ use super::super::part::{Part, keep_stdout_for_data};
 use super::file::Verifier;
 use super::secret::Opens;
 use super::{file, secret};
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::Options;
 use crate::output::print;
@@ -23,7 +23,7 @@ use crate::terminal::Terminal;
 use crate::values::parse_reason;
 
 /// The interval between progress messages.
-const SAY_EVERY: Duration = Duration::from_secs(2);
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Where a backup goes.
 #[derive(Debug, Args)]
@@ -79,9 +79,9 @@ pub(super) fn run(
         Some(path) => Some(secret::from_file(path)?),
         None => match secret::from_environment()? {
             Some(passphrase) => Some(passphrase),
-            None if *encrypt => Some(secret::from_person(terminal, Opens::Backup, true)?),
+            None if *encrypt => Some(secret::prompt_passphrase(terminal, Opens::Backup, true)?),
             None if terminal.is_attended() => {
-                Some(secret::from_person(terminal, Opens::Key, true)?)
+                Some(secret::prompt_passphrase(terminal, Opens::Key, true)?)
             }
             None => {
                 // An unattended backup without the key is better than none.
@@ -95,8 +95,8 @@ pub(super) fn run(
             }
         },
     };
-    let passphrase = passphrase.as_deref().map(secret::for_new_backup).transpose()?;
-    let conversation = Conversation::open(options)?;
+    let passphrase = passphrase.as_deref().map(secret::normalise_new_passphrase).transpose()?;
+    let conversation = ClusterConnection::open(options)?;
     let encrypts = passphrase.as_deref().filter(|_| *encrypt);
     let mut to = To::create(path, encrypts)?;
     let reason = reason.as_ref().map(Label::as_str);
@@ -131,7 +131,7 @@ pub(super) fn run(
         }
     };
     part.publish()?;
-    if seals.is_some() && !summary.has_authority() {
+    if seals.is_some() && !summary.has_ca_key() {
         terminal.say(tr!(
             "warning: this backup does not include the CA key, because no reachable node has it. \
              Restore it with --authority and your offline copy of the key"
@@ -221,7 +221,7 @@ impl<'a> Came<'a> {
             Ok::<_, BadBackup>(())
         });
         pushed.map_err(|why| file::damaged(self.path, &why.to_string()))?;
-        if self.said.elapsed() >= SAY_EVERY {
+        if self.said.elapsed() >= PROGRESS_INTERVAL {
             self.said = Instant::now();
             let megabytes = |bytes: u64| bytes / 1_000_000;
             let (done, all) = self.records;

@@ -41,7 +41,7 @@ fn interrupted() -> Failure {
 }
 
 /// The environment variable that names a passphrase file, for unattended jobs.
-const VARIABLE: &str = "QUORUMCALL_PASSPHRASE_FILE";
+const PASSPHRASE_FILE_VARIABLE: &str = "QUORUMCALL_PASSPHRASE_FILE";
 
 /// What a passphrase protects.
 #[derive(Clone, Copy)]
@@ -61,14 +61,14 @@ pub(super) fn to_open(
         Some(file) => from_file(file),
         None => match from_environment()? {
             Some(passphrase) => Ok(passphrase),
-            None => from_person(terminal, what, false),
+            None => prompt_passphrase(terminal, what, false),
         },
     }
 }
 
 /// Reads the passphrase from the file named in the environment, if any.
 pub(super) fn from_environment() -> Result<Option<String>, Failure> {
-    match std::env::var_os(VARIABLE).filter(|name| !name.is_empty()) {
+    match std::env::var_os(PASSPHRASE_FILE_VARIABLE).filter(|name| !name.is_empty()) {
         None => Ok(None),
         Some(name) => from_file(Path::new(&name)).map(Some),
     }
@@ -77,7 +77,7 @@ pub(super) fn from_environment() -> Result<Option<String>, Failure> {
 /// Reads the passphrase from the first line of a file.
 pub(super) fn from_file(path: &Path) -> Result<String, Failure> {
     match files::open(path).and_then(read_line) {
-        Ok(line) => proper(line),
+        Ok(line) => validate_passphrase(line),
         Err(error) if error.kind() == ErrorKind::InvalidData => Err(wrong_encoding()),
         Err(error) => Err(refused(format!("{}: {error}", path.display()))),
     }
@@ -90,17 +90,17 @@ fn wrong_encoding() -> Failure {
 
 /// Normalises the passphrase for a new backup. Rejects control characters, which could not be
 /// retyped from a paper copy.
-pub(super) fn for_new_backup(entered: &str) -> Result<String, Failure> {
+pub(super) fn normalise_new_passphrase(entered: &str) -> Result<String, Failure> {
     let passphrase = normalise(entered);
     // UTF-32, and UTF-16 without a byte-order mark, decode as control characters.
     match passphrase.chars().any(|c| c.is_control() && c != '\t') {
         true => Err(wrong_encoding()),
-        false => proper(passphrase),
+        false => validate_passphrase(passphrase),
     }
 }
 
 /// Prompts for a passphrase. Set `twice` where a typo would go unnoticed.
-pub(super) fn from_person(
+pub(super) fn prompt_passphrase(
     terminal: &mut dyn Terminal,
     what: Opens,
     twice: bool,
@@ -114,7 +114,7 @@ pub(super) fn from_person(
             _ => refused(error.to_string()),
         })
     };
-    let said = proper(ask(match what {
+    let said = validate_passphrase(ask(match what {
         Opens::Key => tr!("Passphrase for the authority's key:"),
         Opens::Backup => tr!("Passphrase of the backup:"),
     })?)?;
@@ -124,7 +124,7 @@ pub(super) fn from_person(
     Ok(said)
 }
 
-fn proper(text: String) -> Result<String, Failure> {
+fn validate_passphrase(text: String) -> Result<String, Failure> {
     match BYTES.contains(&text.len()) || BYTES.contains(&normalise(&text).len()) {
         true => Ok(text),
         false => Err(refused(tr!("it has {bytes} bytes", bytes = text.len()))),

@@ -47,7 +47,7 @@ pub(crate) struct IslandRow {
 
 /// The result of merging an island.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub(crate) struct GivenBackRow {
+pub(crate) struct MergeRow {
     /// The island's random epoch, in hex.
     pub epoch: String,
     /// When the island started.
@@ -70,7 +70,7 @@ pub(crate) struct Islands {
     /// Islands that are serving or being merged, sorted by site.
     pub now: Vec<IslandRow>,
     /// Recent completed merges, newest first.
-    pub past: Vec<GivenBackRow>,
+    pub past: Vec<MergeRow>,
 }
 
 impl Islands {
@@ -85,7 +85,7 @@ impl Islands {
         for answer in answers {
             let api::GetIslandResponse { node, island, given_back, .. } = answer;
             now.extend(island.and_then(|status| IslandRow::of(node, status)));
-            let rows = given_back.into_iter().filter(|known| known.whole).map(GivenBackRow::of);
+            let rows = given_back.into_iter().filter(|known| known.whole).map(MergeRow::of);
             past.extend(rows.map(|row| (row.epoch.clone(), row)));
         }
         now.sort_by(|a, b| (&a.site, a.began_ms).cmp(&(&b.site, b.began_ms)));
@@ -147,7 +147,7 @@ impl IslandRow {
     }
 }
 
-impl GivenBackRow {
+impl MergeRow {
     pub(crate) fn of(stored: stored::GivenBack) -> Self {
         let stored::GivenBack { island, whole, at_ms, closed, live, .. } = stored;
         let stored::Island { epoch, site, began_ms, .. } = island.unwrap_or_default();
@@ -160,7 +160,7 @@ fn hex(epoch: u64) -> String {
 }
 
 /// Returns the texts of island alarms for sites that are not in `known`.
-pub(super) fn supposed(alarms: &[AlarmRow], known: &[IslandRow]) -> Vec<String> {
+pub(super) fn suspected_islands(alarms: &[AlarmRow], known: &[IslandRow]) -> Vec<String> {
     let is_new = |alarm: &&AlarmRow| {
         let site = alarm.id.strip_prefix(ALARM);
         site.is_some_and(|site| !known.iter().any(|island| island.site == site))
@@ -169,7 +169,7 @@ pub(super) fn supposed(alarms: &[AlarmRow], known: &[IslandRow]) -> Vec<String> 
 }
 
 /// Returns whether an alarm concerns a site that may be in island mode.
-pub(crate) fn is_about_island(alarm: &str) -> bool {
+pub(crate) fn is_island_alarm(alarm: &str) -> bool {
     alarm.starts_with(ALARM)
 }
 

@@ -12,7 +12,7 @@ use super::node::round_trip;
 use crate::labels::UNKNOWN;
 use crate::output::{Freshness, duration};
 
-const WORKS: &str = "works";
+const LINK_UP: &str = "works";
 const BROKEN: &str = "broken";
 
 /// The maximum number of site pairs in a summary, about three rows of a standard terminal. The rest
@@ -21,7 +21,7 @@ const PAIRS_MAX: usize = 10;
 
 /// The link from one site to another, as seen by the first site's nodes.
 #[derive(Clone, Debug, Serialize)]
-pub(crate) struct LineRow {
+pub(crate) struct LinkRow {
     pub from: String,
     pub to: String,
     /// `works`, `broken` or `unknown`.
@@ -32,7 +32,7 @@ pub(crate) struct LineRow {
     pub age_ms: Option<u64>,
 }
 
-impl LineRow {
+impl LinkRow {
     /// Returns the links between all pairs of sites that have nodes.
     ///
     /// If `is_shortened`, the node omitted some links between other sites, and those are omitted
@@ -45,7 +45,7 @@ impl LineRow {
     ) -> Vec<Self> {
         let told = told.into_iter().map(|line| {
             let api::LineStatus { from, to, round_trip_us, age_ms } = line;
-            let state = if round_trip_us.is_some() { WORKS } else { BROKEN };
+            let state = if round_trip_us.is_some() { LINK_UP } else { BROKEN };
             ((from, to), (state, round_trip_us, Some(age_ms)))
         });
         let told: BTreeMap<_, _> = told.collect();
@@ -62,7 +62,9 @@ impl LineRow {
                     Some(known) => *known,
                     // Fall back only if no links are reported at all: a node that reports links
                     // omits one that has just stopped responding.
-                    None if told.is_empty() && ends.0 == freshness.site => seen(&ends.1, nodes),
+                    None if told.is_empty() && ends.0 == freshness.site => {
+                        infer_link_state(&ends.1, nodes)
+                    }
                     None => (UNKNOWN, None, None),
                 };
                 let (from, to) = ends;
@@ -104,11 +106,11 @@ impl LineRow {
 
 /// Derives the state, round trip and age of the link to `site` from the node rows. Used for nodes
 /// of earlier releases, which report no links.
-fn seen(site: &str, nodes: &[NodeRow]) -> (&'static str, Option<u64>, Option<u64>) {
+fn infer_link_state(site: &str, nodes: &[NodeRow]) -> (&'static str, Option<u64>, Option<u64>) {
     let there = || nodes.iter().filter(|node| node.site == site);
     let heard = there().filter(|node| !node.is_silent());
     match heard.filter_map(|node| node.round_trip_us).min() {
-        Some(us) => (WORKS, Some(us), Some(0)),
+        Some(us) => (LINK_UP, Some(us), Some(0)),
         None if there().all(|node| node.state == "silent") => (BROKEN, None, Some(0)),
         None => (UNKNOWN, None, None),
     }
@@ -116,7 +118,7 @@ fn seen(site: &str, nodes: &[NodeRow]) -> (&'static str, Option<u64>, Option<u64
 
 /// The combined state of both directions of a link, ordered worst first.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-enum Both {
+enum LinkPairState {
     Broken,
     OneWay,
     Unknown,
@@ -127,14 +129,14 @@ enum Both {
 /// The link between two sites, for display.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Pair {
-    state: Both,
+    state: LinkPairState,
     /// `kyiv – 9ms – lviv` or `kyiv × lviv`. An arrow means that only the first site reports the
     /// link as up.
     pub(crate) words: String,
 }
 
 impl Pair {
-    fn of(there: &LineRow, back: &LineRow) -> Self {
+    fn of(there: &LinkRow, back: &LinkRow) -> Self {
         let (one, other) = (&there.from, &there.to);
         let us = there.round_trip_us.into_iter().chain(back.round_trip_us).min();
         let time = match us {
@@ -142,26 +144,26 @@ impl Pair {
             Some(us) => duration((us + 500) / 1_000),
             None => String::new(),
         };
-        let works = Both::Works(Reverse(us));
+        let works = LinkPairState::Works(Reverse(us));
         let (state, words) = match (there.state, back.state) {
-            (BROKEN, WORKS) => {
-                (Both::OneWay, tr!("{from} cannot reach {to}", from = one, to = other))
+            (BROKEN, LINK_UP) => {
+                (LinkPairState::OneWay, tr!("{from} cannot reach {to}", from = one, to = other))
             }
-            (WORKS, BROKEN) => {
-                (Both::OneWay, tr!("{from} cannot reach {to}", from = other, to = one))
+            (LINK_UP, BROKEN) => {
+                (LinkPairState::OneWay, tr!("{from} cannot reach {to}", from = other, to = one))
             }
-            (BROKEN, _) | (_, BROKEN) => (Both::Broken, format!("{one} × {other}")),
-            (WORKS, WORKS) => (works, format!("{one} – {time} – {other}")),
-            (WORKS, _) => (works, format!("{one} – {time} → {other}")),
-            (_, WORKS) => (works, format!("{other} – {time} → {one}")),
-            _ => (Both::Unknown, format!("{one} ? {other}")),
+            (BROKEN, _) | (_, BROKEN) => (LinkPairState::Broken, format!("{one} × {other}")),
+            (LINK_UP, LINK_UP) => (works, format!("{one} – {time} – {other}")),
+            (LINK_UP, _) => (works, format!("{one} – {time} → {other}")),
+            (_, LINK_UP) => (works, format!("{other} – {time} → {one}")),
+            _ => (LinkPairState::Unknown, format!("{one} ? {other}")),
         };
         Self { state, words }
     }
 
     /// Returns whether the link is down in at least one direction.
     pub(crate) fn is_broken(&self) -> bool {
-        self.state <= Both::OneWay
+        self.state <= LinkPairState::OneWay
     }
 }
 
@@ -172,7 +174,7 @@ mod tests {
     /// A link reported by node 1 in Kyiv: from, to, and the round trip in milliseconds.
     type Told<'a> = (&'a str, &'a str, Option<u64>);
 
-    fn lines(told: &[Told<'_>], is_shortened: bool) -> Vec<LineRow> {
+    fn lines(told: &[Told<'_>], is_shortened: bool) -> Vec<LinkRow> {
         let freshness = api::Freshness { node: 1, site: "kyiv".into(), ..Default::default() };
         let freshness = Freshness::of(Some(freshness)).expect("an answer");
         let node = |node, site: &str, heard_ms, round_trip_us| {
@@ -192,13 +194,13 @@ mod tests {
             round_trip_us: ms.map(|ms| ms * 1_000),
             age_ms: 800,
         };
-        LineRow::all(told.iter().map(line).collect(), is_shortened, &nodes, &freshness)
+        LinkRow::all(told.iter().map(line).collect(), is_shortened, &nodes, &freshness)
     }
 
     fn words(told: &[Told<'_>]) -> Vec<String> {
         let lines = lines(told, false);
         assert_eq!(lines.len(), 6, "each direction has its line: {lines:?}");
-        LineRow::pairs(&lines).into_iter().map(|pair| pair.words).collect()
+        LinkRow::pairs(&lines).into_iter().map(|pair| pair.words).collect()
     }
 
     const OF_KYIV: [Told<'_>; 4] = [
@@ -222,7 +224,7 @@ mod tests {
 
     #[test]
     fn omitted_links_are_not_shown_as_unknown() {
-        let summary = |told: &[Told<'_>]| LineRow::summary(&lines(told, true)).expect("lines");
+        let summary = |told: &[Told<'_>]| LinkRow::summary(&lines(told, true)).expect("lines");
         assert_eq!(summary(&OF_KYIV), "kyiv – 12ms – odesa, kyiv – 9ms – lviv");
         let told = [&OF_KYIV[..], &[("lviv", "odesa", None)]].concat();
         assert_eq!(summary(&told), "lviv × odesa, kyiv – 12ms – odesa, kyiv – 9ms – lviv");
@@ -231,16 +233,16 @@ mod tests {
 
     #[test]
     fn summary_shows_worst_links_and_counts_rest() {
-        let line = |(from, to): (u64, u64)| LineRow {
+        let line = |(from, to): (u64, u64)| LinkRow {
             from: format!("city-{from}"),
             to: format!("city-{to}"),
-            state: if from == 7 { BROKEN } else { WORKS },
+            state: if from == 7 { BROKEN } else { LINK_UP },
             round_trip_us: (from != 7).then_some(9_000),
             age_ms: Some(800),
         };
         let ends = (1..=12).flat_map(|from| (1..=12).map(move |to| (from, to)));
         let lines: Vec<_> = ends.filter(|(from, to)| from != to).map(line).collect();
-        let summary = LineRow::summary(&lines).expect("lines");
+        let summary = LinkRow::summary(&lines).expect("lines");
         assert!(summary.starts_with("city-7 cannot reach city-1, "), "{summary}");
         assert!(summary.ends_with(", 56 more"), "{summary}");
         assert_eq!(summary.split(", ").count(), PAIRS_MAX + 1, "{summary}");

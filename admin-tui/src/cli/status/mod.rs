@@ -14,15 +14,15 @@ use language::{fixed, tr};
 use proto::api::v1 as api;
 use serde::Serialize;
 
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Facts, Freshness, Printed, ahead, incomplete, note_zone};
+use crate::output::{Facts, Freshness, Printable, ahead, incomplete, note_zone};
 use survival::Survival;
 
 pub(super) use alarm::AlarmRow;
-pub(crate) use island::{ANSWER_WITHIN, GivenBackRow, IslandRow, Islands, is_about_island};
-pub(crate) use line::LineRow;
+pub(crate) use island::{ANSWER_WITHIN, IslandRow, Islands, MergeRow, is_island_alarm};
+pub(crate) use line::LinkRow;
 pub(crate) use node::NodeRow;
 pub(crate) use site::{Drain, SiteRow, Unreachable};
 pub(super) use survival::losses;
@@ -31,10 +31,12 @@ pub(super) use upgrade::{Held, Progress, named};
 
 /// Site states in which a site should not host the leader. Leadership moves as soon as another node
 /// can take it.
-const DRAINED: [&str; 2] = ["draining", "drained"];
+const DRAIN_STATES: [&str; 2] = ["draining", "drained"];
 
 /// Reads the cluster status linearizably, for use in plans.
-pub(super) fn cluster_now(conversation: &Conversation) -> Result<api::ClusterStatus, Failure> {
+pub(super) fn read_cluster_linearizable(
+    conversation: &ClusterConnection,
+) -> Result<api::ClusterStatus, Failure> {
     let cluster = conversation.read(api::GetClusterRequest { linearizable: true })?.cluster;
     cluster.ok_or_else(|| incomplete(tr!("does not describe the cluster")))
 }
@@ -42,7 +44,7 @@ pub(super) fn cluster_now(conversation: &Conversation) -> Result<api::ClusterSta
 /// Queries the reachable nodes for islands. Addresses the member nodes, since an island itself
 /// reports none.
 fn islands(options: &Options) -> Result<Islands, Failure> {
-    let conversation = Conversation::open(&options.for_members())?;
+    let conversation = ClusterConnection::open(&options.for_members())?;
     conversation.ask(|client| async move { Ok::<_, Failure>(Islands::read(&client).await) })
 }
 
@@ -56,7 +58,7 @@ pub(super) fn node_at(node: u64, site: Option<&str>) -> String {
 
 /// A running drill.
 #[derive(Debug, Serialize)]
-struct Drilled {
+struct RunningDrill {
     id: u64,
     site: String,
     /// The scheduled end of the failure.
@@ -65,7 +67,7 @@ struct Drilled {
     aborted: bool,
 }
 
-impl Drilled {
+impl RunningDrill {
     fn of(drill: proto::stored::v1::Drill) -> Self {
         let site = drilled_site(&drill).to_owned();
         let (id, until_ms) = (drill.id, drill.until_ms);
@@ -113,22 +115,22 @@ pub(in crate::cli) struct Status {
     members_revision: u64,
     survival: Survival,
     /// The running drill, if any.
-    drill: Option<Drilled>,
+    drill: Option<RunningDrill>,
     pub(in crate::cli) alarms: Vec<AlarmRow>,
     pub(in crate::cli) nodes: Vec<NodeRow>,
     pub(in crate::cli) sites: Vec<SiteRow>,
-    lines: Vec<LineRow>,
+    lines: Vec<LinkRow>,
     /// The islands reported by reachable nodes.
     pub(in crate::cli) islands: Vec<IslandRow>,
 }
 
 impl Status {
     pub(in crate::cli) fn read(options: &Options, read: ReadArgs) -> Result<Self, Failure> {
-        Self::ask(&Conversation::open(options)?, read.linearizable)
+        Self::ask(&ClusterConnection::open(options)?, read.linearizable)
     }
 
     pub(in crate::cli) fn ask(
-        conversation: &Conversation,
+        conversation: &ClusterConnection,
         linearizable: bool,
     ) -> Result<Self, Failure> {
         Self::of(conversation.read(api::GetClusterRequest { linearizable })?)
@@ -172,7 +174,7 @@ impl Status {
         let survival = Survival::of(&nodes);
         let sites = sites.into_iter().map(|site| SiteRow::of(site, &nodes, &freshness));
         let sites = sites.collect();
-        let lines = LineRow::all(lines, lines_shortened, &nodes, &freshness);
+        let lines = LinkRow::all(lines, lines_shortened, &nodes, &freshness);
         Ok(Self {
             name,
             id,
@@ -189,7 +191,7 @@ impl Status {
             queues,
             members_revision,
             survival,
-            drill: drill.map(Drilled::of),
+            drill: drill.map(RunningDrill::of),
             alarms: alarms.into_iter().map(AlarmRow::from).collect(),
             nodes,
             sites,
@@ -210,7 +212,7 @@ impl Status {
                         let node = self.freshness.node;
                         tr!("only node {node} answers, and it has stopped", node)
                     }
-                    None => self.survival.why_undecided(),
+                    None => self.survival.no_quorum_reason(),
                 },
                 tr!("see whether its nodes run and reach each other; ask others with --endpoint"),
             )
@@ -223,7 +225,7 @@ impl Status {
     }
 }
 
-impl Printed for Status {
+impl Printable for Status {
     fn table(&self) -> String {
         let leader = match self.leader {
             Some(node) => {
@@ -231,7 +233,8 @@ impl Printed for Status {
                 let leader = node_at(node, row.map(|row| row.site.as_str()));
                 let leader = tr!("{leader}, term {term}", leader, term = self.term);
                 let state = row.and_then(|row| self.sites.iter().find(|site| site.id == row.site));
-                let state = state.map(|site| site.state).filter(|state| DRAINED.contains(state));
+                let state =
+                    state.map(|site| site.state).filter(|state| DRAIN_STATES.contains(state));
                 match state.map(fixed) {
                     Some(state) => {
                         format!("{leader}, {}", tr!("at a site that is {state}", state))
@@ -250,7 +253,7 @@ impl Printed for Status {
             facts.fact("alarms", alarms);
         }
         let islands = self.islands.iter().map(IslandRow::words);
-        for words in islands.chain(island::supposed(&self.alarms, &self.islands)) {
+        for words in islands.chain(island::suspected_islands(&self.alarms, &self.islands)) {
             facts.fact("island", words);
         }
         facts
@@ -262,7 +265,7 @@ impl Printed for Status {
             .fact("rules", self.upgrade.after(self.rules))
             .fact("state hash", tr!("{hash} at {index}", hash, index))
             .fact("losses", self.survival.words(self.decides));
-        if let Some(lines) = LineRow::summary(&self.lines) {
+        if let Some(lines) = LinkRow::summary(&self.lines) {
             facts.fact("lines", lines);
         }
         if self.replay {

@@ -14,7 +14,7 @@ use crate::output::{Freshness, Table, duration, left, percent, plain, right, tim
 
 /// The time without a message after which a node is shown as unreachable. On a fast network, a site
 /// is declared lost after the same time.
-const SILENT_MS_MIN: u64 = 3_000;
+const UNREACHABLE_MS_MIN: u64 = 3_000;
 
 /// A cluster member, as seen by the responding node.
 #[derive(Clone, Debug, Serialize)]
@@ -133,7 +133,7 @@ impl NodeRow {
         let state = match heard_ms {
             _ if answers && freshness.halted.is_some() => "halted",
             _ if !member => "joining",
-            Some(ms) if !answers && ms >= SILENT_MS_MIN => "silent",
+            Some(ms) if !answers && ms >= UNREACHABLE_MS_MIN => "silent",
             None if !answers && applied.is_none() => "unknown",
             _ if went_back => "went-back",
             // A node without a quorum may still remember this node as the leader.
@@ -198,10 +198,10 @@ impl NodeRow {
                 fixed(node.state).into(),
                 number(node.applied),
                 number(node.lag),
-                node.heard_text(),
+                node.last_seen_text(),
                 node.round_trip_text(),
                 node.clock_text(),
-                node.program_text(),
+                node.version_text(),
                 number(node.rules_known.map(u64::from)),
                 node.disk_text(),
                 node.certificate_text(now_ms),
@@ -259,7 +259,7 @@ impl NodeRow {
         matches!(self.state, "silent" | "unknown")
     }
 
-    pub(in crate::cli) fn program_text(&self) -> String {
+    pub(in crate::cli) fn version_text(&self) -> String {
         self.program.as_deref().map(|program| plain(program).into_owned()).unwrap_or_default()
     }
 
@@ -278,7 +278,7 @@ impl NodeRow {
         self.certificate_until_ms.map(left).unwrap_or_default()
     }
 
-    pub(in crate::cli) fn heard_text(&self) -> String {
+    pub(in crate::cli) fn last_seen_text(&self) -> String {
         let text = |ms| tr!("{duration} ago", duration = duration(ms));
         self.heard_ms.map(text).unwrap_or_default()
     }

@@ -188,14 +188,14 @@ impl SiteRow {
     }
 
     /// Returns whether the site is unreachable although its state does not show it.
-    fn hides_silence(&self) -> bool {
+    fn is_unreachability_hidden(&self) -> bool {
         // `suspect` and `lost` already imply that the site is unreachable.
         self.silent && !matches!(self.state, "suspect" | "lost")
     }
 
     /// Returns the human-readable state. A site without nodes is technically active, but is shown
     /// as having no nodes.
-    fn word(&self) -> &'static str {
+    fn display_state(&self) -> &'static str {
         match self.nodes.is_empty() && self.state == "active" {
             true => tr!("no nodes"),
             false => fixed(self.state),
@@ -203,8 +203,8 @@ impl SiteRow {
     }
 
     pub(crate) fn state_text(&self) -> String {
-        let state = self.word();
-        match self.hides_silence() {
+        let state = self.display_state();
+        match self.is_unreachability_hidden() {
             true => format!("{state}, {}", tr!("silent")),
             false => state.into(),
         }
@@ -212,8 +212,8 @@ impl SiteRow {
 
     /// Returns the state as a single word, for narrow lists. `silent` takes precedence, since the
     /// recorded state may be out of date.
-    pub(crate) fn state_word(&self) -> &'static str {
-        if self.hides_silence() { tr!("silent") } else { self.word() }
+    pub(crate) fn short_state(&self) -> &'static str {
+        if self.is_unreachability_hidden() { tr!("silent") } else { self.display_state() }
     }
 
     pub(in crate::cli) fn table(sites: &[Self]) -> String {
@@ -293,7 +293,11 @@ mod tests {
             ..stored(State::Active(Active {}))
         };
         let row = SiteRow::told(empty);
-        assert_eq!((row.state, row.state_word()), ("active", "no nodes"), "programs read the same");
+        assert_eq!(
+            (row.state, row.short_state()),
+            ("active", "no nodes"),
+            "programs read the same"
+        );
     }
 
     #[test]

@@ -66,7 +66,7 @@ impl Survival {
     }
 
     /// Explains why nothing can be committed, as far as the responding node knows.
-    pub(super) fn why_undecided(&self) -> String {
+    pub(super) fn no_quorum_reason(&self) -> String {
         self.missing_majority().unwrap_or_else(|| {
             let (answer, voters) = (self.answering(), self.voters);
             tr!("{answer} of {voters} voters answer, and none leads them", answer, voters)
@@ -76,7 +76,7 @@ impl Survival {
     /// Describes which site losses the cluster can survive now.
     pub(super) fn words(&self, decides: bool) -> String {
         if !decides {
-            return tr!("NOTHING IS DECIDED NOW: {why}", why = self.why_undecided());
+            return tr!("NOTHING IS DECIDED NOW: {why}", why = self.no_quorum_reason());
         }
         let names = |nodes: &[u64]| {
             let names: Vec<_> = nodes.iter().map(|node| node_at(*node, None)).collect();

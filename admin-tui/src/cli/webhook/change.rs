@@ -17,7 +17,7 @@ use crate::cli::consent::{Ask, Consent};
 use crate::cli::flow::{Act, Flow, Proposal, Sent};
 use crate::cli::outcome::Outcome;
 use crate::cli::plan::{Plan, Report};
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, Failure};
 use crate::options::Options;
 use crate::output::{Facts, plain};
@@ -119,7 +119,7 @@ impl Plan for AddPlan {
 /// Adds or updates a webhook.
 pub(super) fn add(
     options: &Options,
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     args: &WebhookAddArgs,
     terminal: &mut dyn Terminal,
 ) -> Result<Answer, Failure> {
@@ -180,7 +180,7 @@ impl Plan for RemovalPlan {
 
 pub(super) fn remove(
     options: &Options,
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     args: &WebhookRemoveArgs,
     terminal: &mut dyn Terminal,
 ) -> Result<Answer, Failure> {

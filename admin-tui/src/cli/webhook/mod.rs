@@ -14,10 +14,10 @@ use proto::stored::v1::config_command::{self, PutWebhook};
 use serde::Serialize;
 
 use super::effect::Effect;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, Failure};
 use crate::options::{Options, ReadArgs};
-use crate::output::{Freshness, Printed, Table, duration, incomplete, left, print, right, whole};
+use crate::output::{Freshness, Printable, Table, duration, incomplete, left, print, right, whole};
 use crate::terminal::Terminal;
 use crate::values::slug;
 use change::{WebhookAddArgs, WebhookRemoveArgs};
@@ -58,14 +58,14 @@ impl WebhookVerb {
         options: &Options,
         terminal: &mut dyn Terminal,
     ) -> Result<Answer, Failure> {
-        let conversation = Conversation::open(options)?;
+        let conversation = ClusterConnection::open(options)?;
         match self {
             Self::Add(args) => change::add(options, &conversation, args, terminal),
             Self::List(read) => {
                 let (freshness, webhooks) = webhooks(&conversation, *read)?;
                 let row = |webhook| WebhookRow::of(webhook, freshness.now_ms);
                 let webhooks = webhooks.into_iter().map(row).collect();
-                print(&Webhooks { freshness, webhooks }, options.output).map(Answer::from)
+                print(&WebhookList { freshness, webhooks }, options.output).map(Answer::from)
             }
             Self::Remove(args) => change::remove(options, &conversation, args, terminal),
             Self::Test(args) => trial::run(options, &conversation, args),
@@ -99,13 +99,13 @@ struct WebhookRow {
     /// All events up to this time have been delivered.
     delivered_ms: u64,
     /// The period of events that could not be delivered in time, if there was one recently.
-    missed: Option<Missed>,
+    missed: Option<MissedEventsRow>,
     #[serde(flatten)]
     now: client::live::Webhook,
 }
 
 #[derive(Debug, Serialize)]
-struct Missed {
+struct MissedEventsRow {
     from_ms: u64,
     to_ms: u64,
 }
@@ -123,7 +123,8 @@ impl WebhookRow {
             config: config.unwrap_or_default().into(),
             sender: sender.filter(|_| now_ms < reserved_ms),
             delivered_ms: progress.upto_ms,
-            missed: missed.map(|missed| Missed { from_ms: missed.from_ms, to_ms: missed.to_ms }),
+            missed: missed
+                .map(|missed| MissedEventsRow { from_ms: missed.from_ms, to_ms: missed.to_ms }),
             now,
         }
     }
@@ -139,12 +140,12 @@ impl WebhookRow {
 }
 
 #[derive(Debug, Serialize)]
-struct Webhooks {
+struct WebhookList {
     freshness: Freshness,
     webhooks: Vec<WebhookRow>,
 }
 
-impl Printed for Webhooks {
+impl Printable for WebhookList {
     fn table(&self) -> String {
         let columns = [left("ID"), whole("URL"), right("WAITING"), right("LAG"), left("REMARK")];
         let mut table = Table::new(columns);
@@ -160,7 +161,7 @@ impl Printed for Webhooks {
 
 /// Lists the webhooks, sorted by id.
 fn webhooks(
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     read: ReadArgs,
 ) -> Result<(Freshness, Vec<stored::Webhook>), Failure> {
     let answer =
@@ -174,13 +175,16 @@ fn is_called(webhook: &stored::Webhook, id: &WebhookId) -> bool {
 }
 
 /// Reads a webhook linearizably. Returns `None` if it does not exist.
-fn find(conversation: &Conversation, id: &WebhookId) -> Result<Option<stored::Webhook>, Failure> {
+fn find(
+    conversation: &ClusterConnection,
+    id: &WebhookId,
+) -> Result<Option<stored::Webhook>, Failure> {
     let (_, webhooks) = webhooks(conversation, ReadArgs { linearizable: true })?;
     Ok(webhooks.into_iter().find(|webhook| is_called(webhook, id)))
 }
 
 /// Like `find`, but fails if the webhook does not exist.
-fn known(conversation: &Conversation, id: &WebhookId) -> Result<stored::Webhook, Failure> {
+fn known(conversation: &ClusterConnection, id: &WebhookId) -> Result<stored::Webhook, Failure> {
     find(conversation, id)?.ok_or_else(|| {
         let why = tr!("there is no {kind} {id}", kind = "webhook", id);
         let remedy = tr!("`{command}` shows the current state", command = LOOK_UP);

@@ -13,16 +13,16 @@ use tokio::time::sleep;
 
 use super::{LOOK_UP, is_called, known, parse_webhook, put};
 use crate::cli::flow::Sent;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::Options;
-use crate::output::{Printed, print};
+use crate::output::{Printable, print};
 use crate::values::parse_reason;
 
 /// How long a gateway has to notice the test and report the result. The gateway gives the receiver
 /// 15 s.
-const TRIED_WITHIN: Duration = Duration::from_secs(30);
-const LOOK_EVERY: Duration = Duration::from_millis(500);
+const TEST_TIMEOUT: Duration = Duration::from_secs(30);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Arguments of `quorumcall webhook test`.
 #[derive(Debug, Args)]
@@ -36,11 +36,11 @@ pub struct WebhookTestArgs {
 }
 
 #[derive(Debug, Serialize)]
-struct Tried {
+struct WebhookTestResult {
     webhook: String,
 }
 
-impl Printed for Tried {
+impl Printable for WebhookTestResult {
     fn table(&self) -> String {
         format!("{}\n", tr!("{webhook} takes events", webhook = self.webhook))
     }
@@ -48,7 +48,7 @@ impl Printed for Tried {
 
 pub(super) fn run(
     options: &Options,
-    conversation: &Conversation,
+    conversation: &ClusterConnection,
     args: &WebhookTestArgs,
 ) -> Result<Answer, Failure> {
     let WebhookTestArgs { webhook, reason } = args;
@@ -57,7 +57,7 @@ pub(super) fn run(
     let command = put(config.unwrap_or_default(), None, revision)?;
     let sent = Sent::command(conversation, &command, reason.as_ref())?;
     sent.committed(&tr!("whether {webhook} is tried", webhook), LOOK_UP)?;
-    let progress = conversation.ask(|client| tried(client, webhook, revision + 1))?;
+    let progress = conversation.ask(|client| wait_for_test(client, webhook, revision + 1))?;
     let Some(stored::WebhookProgress { test_failure, .. }) = progress else {
         return Err(Failure::new(
             ErrorCode::Webhook,
@@ -67,7 +67,8 @@ pub(super) fn run(
         ));
     };
     match test_failure {
-        None => print(&Tried { webhook: webhook.to_string() }, options.output).map(Answer::from),
+        None => print(&WebhookTestResult { webhook: webhook.to_string() }, options.output)
+            .map(Answer::from),
         Some(why) => Err(Failure::new(
             ErrorCode::Webhook,
             tr!("{webhook} did not take the event", webhook),
@@ -78,12 +79,12 @@ pub(super) fn run(
 }
 
 /// Waits until a gateway has tested `revision`. Returns `None` on timeout.
-async fn tried(
+async fn wait_for_test(
     client: Client,
     webhook: &WebhookId,
     revision: u64,
 ) -> Result<Option<stored::WebhookProgress>, ClientError> {
-    let until = Instant::now() + TRIED_WITHIN;
+    let until = Instant::now() + TEST_TIMEOUT;
     while Instant::now() < until {
         let webhooks = client.webhooks(false).await?.webhooks;
         let found = webhooks.into_iter().find(|known| is_called(known, webhook));
@@ -91,7 +92,7 @@ async fn tried(
         if let Some(progress) = progress.filter(|progress| progress.tested >= revision) {
             return Ok(Some(progress));
         }
-        sleep(LOOK_EVERY).await;
+        sleep(POLL_INTERVAL).await;
     }
     Ok(None)
 }

@@ -14,7 +14,7 @@ use crate::failure::{ErrorCode, Failure};
 /// The number of outcomes kept.
 const OUTCOMES_MAX: usize = 20;
 /// The number of messages kept per running command.
-const SAID_MAX: usize = 100;
+const TASK_MESSAGES_MAX: usize = 100;
 
 /// A running command.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -129,11 +129,11 @@ impl Model {
         self.last_task
     }
 
-    pub(crate) fn say_of(&mut self, task: u64, words: String) {
+    pub(crate) fn add_task_message(&mut self, task: u64, words: String) {
         self.answered = self.answered.filter(|answered| *answered != task);
         if let Some(task) = self.tasks.iter_mut().find(|other| other.number == task) {
             task.said.push_back(words);
-            if task.said.len() > SAID_MAX {
+            if task.said.len() > TASK_MESSAGES_MAX {
                 task.said.pop_front();
             }
             task.heard_at = self.now;
@@ -147,7 +147,7 @@ impl Model {
         let Some(at) = self.tasks.iter().position(|other| other.number == task) else { return };
         let Task { number, line, .. } = self.tasks.remove(at);
         let (words, weight) = match &failure {
-            None => (in_short(&text, &line), Weight::Said),
+            None => (summarise_outcome(&text, &line), Weight::Said),
             Some(failure) if failure.code == ErrorCode::OutcomeUnknown => {
                 (format!("{}. {}", failure.what, failure.remedy), Weight::Unknown)
             }
@@ -178,20 +178,20 @@ impl Model {
     }
 
     pub(crate) fn say(&mut self, text: impl Into<String>) {
-        self.note(text.into(), Weight::Said);
+        self.show_notice(text.into(), Weight::Said);
     }
 
     pub(crate) fn refuse(&mut self, text: impl Into<String>) {
-        self.note(text.into(), Weight::Refused);
+        self.show_notice(text.into(), Weight::Refused);
     }
 
-    fn note(&mut self, text: String, weight: Weight) {
+    fn show_notice(&mut self, text: String, weight: Weight) {
         self.notice = Some(Notice { text, weight, is_outcome: false, at: self.now });
     }
 }
 
 /// Summarises an outcome in one line, using the command's output if that is a single line.
-fn in_short(text: &str, line: &[String]) -> String {
+fn summarise_outcome(text: &str, line: &[String]) -> String {
     // Skip the freshness line, which is recognised by these prefixes.
     let ages = [
         tr!("as of {duration} ago", duration = '\n'),

@@ -10,7 +10,7 @@ use proto::api::v1 as api;
 use ratatui::style::{Color, Modifier};
 
 use super::{Session, sample};
-use crate::console::frames::Frames;
+use crate::console::frames::FrameScheduler;
 use crate::console::screen::Screen;
 use crate::console::theme::{Look, Theme};
 use crate::console::update::Message;
@@ -204,7 +204,7 @@ fn quiet_cost(key: &str) -> usize {
     session.tell(quiet(0));
     session.happens(Message::Hours { to_ms: None, rows: Some(sample::hours()) });
     let written = AtomicUsize::new(0);
-    let (mut screen, mut frames) = (Screen::new(Line(&written), size), Frames::default());
+    let (mut screen, mut frames) = (Screen::new(Line(&written), size), FrameScheduler::default());
     screen.draw(&session.model).expect("nothing can fail");
     frames.drawn(session.now);
     assert!(written.swap(0, Ordering::Relaxed) > 1_000);

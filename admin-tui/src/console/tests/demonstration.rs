@@ -7,7 +7,7 @@ use proto::stored::v1::site_state::{Active, State};
 
 use super::screens::LOOK;
 use super::{Session, sample};
-use crate::console::demonstration::{Mishap, Spectacle, Story};
+use crate::console::demonstration::{DemoFault, DemoState, Story};
 use crate::console::failover::{Course, Loss};
 use crate::console::update::{Effect, Message};
 use crate::console::views::View;
@@ -18,7 +18,7 @@ const WORDS: &str = "12 waited: all kept their places. 6 conversations go on. 0 
 /// Returns a demo session with all sites in service.
 fn demonstration() -> Session {
     let mut session = Session::new(LOOK, (80, 24));
-    session.model.demonstration = Some(Spectacle::default());
+    session.model.demonstration = Some(DemoState::default());
     let mut answer = sample::answer();
     for site in &mut answer.cluster.as_mut().expect("a cluster").sites {
         site.state = Some(stored::SiteState { state: Some(State::Active(Active {})) });
@@ -33,13 +33,16 @@ fn story(number: u64, words: &str, is_over: bool) -> Message {
 
 impl Session {
     fn loses(&self) -> usize {
-        self.effects.iter().filter(|effect| matches!(effect, Effect::Lose(Mishap::Killed))).count()
+        self.effects
+            .iter()
+            .filter(|effect| matches!(effect, Effect::Lose(DemoFault::Killed)))
+            .count()
     }
 
     /// Responds to the last request for a failover's phases.
     fn answer_loss(&mut self, course: Result<Course, Failure>) {
         let number = self.effects.iter().rev().find_map(|effect| match effect {
-            Effect::ReadCourse { number, .. } => Some(*number),
+            Effect::ReadFailoverTimeline { number, .. } => Some(*number),
             _ => None,
         });
         let number = number.expect("a question about a loss");
@@ -84,7 +87,7 @@ fn c_partitions_site_unless_one_is_out() {
     let mut session = demonstration();
     assert!(session.shows("C cut a city off"), "{}", session.text());
     let cut_off = |session: &Session| {
-        session.effects.iter().filter(|e| matches!(e, Effect::Lose(Mishap::CutOff))).count()
+        session.effects.iter().filter(|e| matches!(e, Effect::Lose(DemoFault::CutOff))).count()
     };
     session.press("C");
     assert_eq!((cut_off(&session), session.loses()), (1, 0));

@@ -20,10 +20,10 @@ use tokio::sync::mpsc;
 use super::screens::LOOK;
 use super::{Session, sample};
 use crate::cli::trail;
-use crate::console::model::ACTS_MAX;
+use crate::console::model::AUDIT_ENTRIES_MAX;
 use crate::console::update::{Effect, Message};
 use crate::console::worker::{self, Waiting};
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::options::Options;
 use crate::testing::{ADMIN, Node, principal};
 
@@ -97,18 +97,19 @@ impl Desk {
                 }
                 Effect::Answer { task, text } => self.waiting.answer(task, text),
                 Effect::Elevate(duration, reason) => {
-                    let elevated = Conversation::open(&self.options).and_then(|conversation| {
-                        conversation.ask(|client| async move {
-                            client.elevate(duration, reason.as_str()).await
-                        })
-                    });
+                    let elevated =
+                        ClusterConnection::open(&self.options).and_then(|conversation| {
+                            conversation.ask(|client| async move {
+                                client.elevate(duration, reason.as_str()).await
+                            })
+                        });
                     self.session.happens(Message::Elevated(elevated));
                     // The session may now continue with the open plan.
                     self.carry_out();
                 }
-                Effect::ReadTrail { number, from_ms } => {
-                    let acts = Conversation::open(&self.options)
-                        .and_then(|conversation| trail(&conversation, from_ms, ACTS_MAX));
+                Effect::ReadAuditLog { number, from_ms } => {
+                    let acts = ClusterConnection::open(&self.options)
+                        .and_then(|conversation| trail(&conversation, from_ms, AUDIT_ENTRIES_MAX));
                     self.session.happens(Message::Trail { number, acts });
                 }
                 // These tests need no other effects.

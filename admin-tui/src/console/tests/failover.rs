@@ -72,7 +72,7 @@ impl Session {
     /// Returns the last request for a failover's phases.
     fn asked_for(&self) -> (u64, Loss) {
         let asked = self.effects.iter().rev().find_map(|effect| match effect {
-            Effect::ReadCourse { number, loss, .. } => Some((*number, loss.clone())),
+            Effect::ReadFailoverTimeline { number, loss, .. } => Some((*number, loss.clone())),
             _ => None,
         });
         asked.expect("a question about a loss")
@@ -146,7 +146,7 @@ fn drill_phases_update_live() {
     session.press("<enter>");
     assert_eq!(session.model.view(), &View::Failover(Loss::Drill(3)));
     session.press("f");
-    assert_eq!(session.model.crumbs().len(), 2);
+    assert_eq!(session.model.breadcrumbs().len(), 2);
     assert!(session.line("first offer elsewhere").contains("not yet"));
     assert!(session.line("another leader").contains("not yet"));
     session.tell(with_drill(stored::Drill { suspect_ms: drill().suspect_ms, ..begun }));
@@ -176,7 +176,9 @@ fn backlog_clearance_is_shown_even_if_console_opened_later() {
     assert!(late.line("all who waited").contains("before this console looked"));
     late.wait(std::time::Duration::from_secs(1));
     let asked = late.effects.iter().find_map(|effect| match effect {
-        Effect::ReadServed { moment_ms, until_ms } => Some((*moment_ms, until_ms - moment_ms)),
+        Effect::ReadBacklogCleared { moment_ms, until_ms } => {
+            Some((*moment_ms, until_ms - moment_ms))
+        }
         _ => None,
     });
     let (moment_ms, span_ms) = asked.expect("a question to the nodes");
@@ -340,7 +342,7 @@ fn planned_failover_has_failover_view() {
     assert!(session.line("lviv is drained").contains("45s"), "{}", session.text());
     session.effects.clear();
     session.wait(std::time::Duration::from_secs(60));
-    let reads = |effect: &Effect| matches!(effect, Effect::ReadCourse { .. });
+    let reads = |effect: &Effect| matches!(effect, Effect::ReadFailoverTimeline { .. });
     assert!(!session.effects.iter().any(reads), "nothing more happens");
     assert!(session.shows("c cancel drain") && !session.shows("r report"), "{}", session.text());
     session.press("c");

@@ -149,7 +149,7 @@ fn site_is_found_by_name_and_opened() {
     let text = session.text();
     assert!(text.lines().any(|line| line.contains("  city ") && line.contains("Львів")), "{text}");
     session.press("<enter>");
-    assert_eq!(session.model.view(), &View::of_object("site", "lviv"));
+    assert_eq!(session.model.view(), &View::for_object("site", "lviv"));
 }
 
 #[test]

@@ -368,7 +368,8 @@ fn only_wallboard_is_throttled_to_one_update_per_second() {
 fn wallboard_explains_wait_and_enter_lists_contacts() {
     let mut session = Session::begun();
     session.wait(Duration::from_secs(1));
-    let read = |effect: &Effect| matches!(effect, Effect::ReadReason(queue) if queue == "billing");
+    let read =
+        |effect: &Effect| matches!(effect, Effect::ReadWaitReason(queue) if queue == "billing");
     assert!(session.effects.iter().any(read), "{:?}", session.effects);
     session.happens(Message::Reason(Some(sample::reason())));
     let why = "why billing waits: 2 free without english, 20 unreachable in lviv, 33 busy";
@@ -507,7 +508,7 @@ fn site_loss_and_return_appear_in_recent_events() {
     session.tell(sample::answer());
     session.wait(Duration::from_secs(1));
     let day = |effect: &Effect| match effect {
-        Effect::ReadHappened { from_ms, to_ms, .. } => to_ms - from_ms == 24 * 3_600_000,
+        Effect::ReadEventRange { from_ms, to_ms, .. } => to_ms - from_ms == 24 * 3_600_000,
         _ => false,
     };
     assert!(session.effects.iter().any(day), "{:?}", session.effects);

@@ -8,14 +8,14 @@ use stored::site_state::{State, Suspect};
 
 use super::screens::LOOK;
 use super::{Session, sample};
-use crate::console::frames::Frames;
+use crate::console::frames::FrameScheduler;
 use crate::console::key::KeyPress;
 use crate::console::update::Message;
 
 /// A session that records frame times instead of drawing. All times are in milliseconds.
 struct Watched {
     session: Session,
-    frames: Frames,
+    frames: FrameScheduler,
     drawn: Vec<u128>,
 }
 
@@ -23,7 +23,7 @@ impl Watched {
     fn begun() -> Self {
         let mut session = Session::new(LOOK, (130, 40));
         session.model.looked_at = session.model.subscription();
-        Self { session, frames: Frames::default(), drawn: Vec::new() }
+        Self { session, frames: FrameScheduler::default(), drawn: Vec::new() }
     }
 
     /// Draws all frames that are due up to `ms`.

@@ -6,7 +6,7 @@ use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 
 use super::{Session, sample};
-use crate::cli::{GivenBackRow, IslandRow, Islands};
+use crate::cli::{IslandRow, Islands, MergeRow};
 use crate::console::update::{Effect, Message};
 
 const EPOCH: u64 = 0xfeed;
@@ -70,7 +70,7 @@ fn possible_island_is_polled_and_shown_in_every_view() {
     session.press("<esc>");
     session.tell(answer());
 
-    let past = GivenBackRow {
+    let past = MergeRow {
         epoch: island().epoch,
         site: "lviv".into(),
         began_ms: island().began_ms,

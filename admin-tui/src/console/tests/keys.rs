@@ -11,7 +11,7 @@ use proto::stored::v1 as stored;
 
 use super::screens::LOOK;
 use super::{Session, sample};
-use crate::console::actions::{Does, On, keys_of};
+use crate::console::actions::{Does, On, bindings_for};
 use crate::console::bindings::ACTIONS;
 use crate::console::model::{Answer, Entry, Question};
 use crate::console::text_input::TextInput;
@@ -99,7 +99,7 @@ fn read_only_session_shows_plan_and_e_elevates() {
         let elevation = stored::Elevation { number: 77, principal: "olena".into(), until_ms };
         session.happens(Message::Elevated(Ok(elevation)));
         assert_eq!(session.ran(), ["77: site drain dnipro"]);
-        assert_eq!(session.model.crumbs().len(), 1, "{:?}", session.model.crumbs());
+        assert_eq!(session.model.breadcrumbs().len(), 1, "{:?}", session.model.breadcrumbs());
     }
 }
 
@@ -221,7 +221,7 @@ fn tab_completes_queues_sites_nodes_alarms_and_agents() {
 #[test]
 fn read_only_session_keys_change_nothing() {
     for view in View::MAIN {
-        for action in keys_of(&view).filter(|action| matches!(action.does, Does::Line(_))) {
+        for action in bindings_for(&view).filter(|action| matches!(action.does, Does::Line(_))) {
             let mut session = Session::begun();
             session.happens(Message::Trail { number: 0, acts: Ok(vec![sample::act()]) });
             session.press(&format!(":{}<enter>", view.name()));
@@ -350,7 +350,7 @@ fn filter_is_kept_per_view() {
     assert!(session.shows("of 3") && !session.shows("/lviv"), "{}", session.text());
     session.effects.clear();
     session.press("4/ann site:kyiv is:ready");
-    let Some(Effect::LookAt(request)) = session.effects.last() else { panic!() };
+    let Some(Effect::Subscribe(request)) = session.effects.last() else { panic!() };
     let Some(Rows::Agents(agents)) = &request.rows else { panic!("{request:?}") };
     assert_eq!((agents.text.as_str(), agents.site.as_deref()), ("ann", Some("kyiv")));
     assert_eq!(
@@ -358,7 +358,7 @@ fn filter_is_kept_per_view() {
         (Some("ready"), Some("ready"))
     );
     session.press("<esc>/is:talking");
-    let Some(Effect::LookAt(request)) = session.effects.last() else { panic!() };
+    let Some(Effect::Subscribe(request)) = session.effects.last() else { panic!() };
     let Some(Rows::Agents(agents)) = &request.rows else { panic!("{request:?}") };
     assert_eq!((agents.presence.as_deref(), agents.doing.as_deref()), (None, Some("talking")));
 }
@@ -610,10 +610,10 @@ fn unknown_outcome_is_looked_up_until_resolved() {
         session
     };
     let mut session = begun();
-    session.happens(Message::LookedUp { task: 1, trace: Trace::None });
+    session.happens(Message::LookupResult { task: 1, trace: Trace::None });
     session.press("v");
     assert!(session.shows("NOBODY KNOWS"), "that somebody has looked changes nothing");
-    session.happens(Message::LookedUp { task: 1, trace: Trace::Done });
+    session.happens(Message::LookupResult { task: 1, trace: Trace::Done });
     assert!(
         !session.shows("NOBODY KNOWS") && session.shows("site drain dnipro: it was carried out")
     );
@@ -621,9 +621,9 @@ fn unknown_outcome_is_looked_up_until_resolved() {
     // The cluster rejects a request that arrives this late.
     let mut session = begun();
     session.wait(Duration::from_secs(601));
-    session.happens(Message::LookedUp { task: 1, trace: Trace::Unheard });
+    session.happens(Message::LookupResult { task: 1, trace: Trace::Unheard });
     assert!(session.shows("NOBODY KNOWS"), "{}", session.text());
-    session.happens(Message::LookedUp { task: 1, trace: Trace::None });
+    session.happens(Message::LookupResult { task: 1, trace: Trace::None });
     assert!(session.shows("it was not carried out, and will not be"), "{}", session.text());
 }
 
@@ -728,14 +728,14 @@ fn agents_sort_by_state_by_default() {
 fn only_rows_near_viewport_are_requested() {
     let mut session = Session::begun();
     session.press("4");
-    let Some(Effect::LookAt(request)) = session.effects.last() else { panic!() };
+    let Some(Effect::Subscribe(request)) = session.effects.last() else { panic!() };
     let Some(Rows::Agents(agents)) = &request.rows else { panic!("{request:?}") };
     assert!(agents.skip == 0 && agents.size < 200, "{agents:?}");
     let mut answer = sample::answer();
     answer.total = 10_000;
     session.tell(answer);
     session.press("G");
-    let Some(Effect::LookAt(request)) = session.effects.last() else { panic!() };
+    let Some(Effect::Subscribe(request)) = session.effects.last() else { panic!() };
     let Some(Rows::Agents(agents)) = &request.rows else { panic!("{request:?}") };
     assert!(agents.skip > 9_900 && agents.size < 200, "{agents:?}");
 }

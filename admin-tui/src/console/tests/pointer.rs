@@ -42,12 +42,12 @@ fn first_click_selects_row_and_second_opens_it() {
     // Clicking a column heading sorts the list.
     session.click("CITY");
     assert_eq!(
-        (session.model.selected().as_deref(), session.model.crumbs().len()),
+        (session.model.selected().as_deref(), session.model.breadcrumbs().len()),
         (Some("lviv"), 1)
     );
     session.click("CITY");
     session.click("lviv");
-    assert_eq!(session.model.crumbs().len(), 2, "it is open");
+    assert_eq!(session.model.breadcrumbs().len(), 2, "it is open");
     session.press("<esc>");
     session.turn_wheel(-3);
     assert_eq!(session.model.selected().as_deref(), Some("dnipro"));

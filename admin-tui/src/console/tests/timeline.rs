@@ -16,7 +16,7 @@ impl Session {
     /// Returns the number and window of the latest history request.
     fn asked(&self) -> (u64, Window) {
         let asked = self.effects.iter().rev().find_map(|effect| match effect {
-            Effect::ReadPast { number, window, .. } => Some((*number, *window)),
+            Effect::ReadHistory { number, window, .. } => Some((*number, *window)),
             _ => None,
         });
         asked.expect("a question about the past")
@@ -60,7 +60,7 @@ fn past_is_clearly_labelled_and_one_key_returns() {
     session.wait(Duration::from_secs(2));
     assert!(session.shows("THE PAST: "));
     session.press("n");
-    assert_eq!(session.model.crumbs(), [View::Wallboard]);
+    assert_eq!(session.model.breadcrumbs(), [View::Wallboard]);
     assert!(!session.shows("THE PAST") && !session.shows("dnipro is lost"), "{}", session.text());
 }
 
@@ -98,7 +98,7 @@ fn queue_time_series_end_at_selected_moment() {
     session.press("t");
     session.remember();
     let asked = session.effects.iter().rev().find_map(|effect| match effect {
-        Effect::ReadHours { from_ms, to_ms: Some(to_ms) } => Some((*from_ms, *to_ms)),
+        Effect::ReadServiceLevels { from_ms, to_ms: Some(to_ms) } => Some((*from_ms, *to_ms)),
         _ => None,
     });
     let (from_ms, to_ms) = asked.expect("a question about the hours before");

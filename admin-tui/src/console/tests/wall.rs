@@ -90,7 +90,7 @@ fn wall_uses_large_digits_only_when_all_queues_fit() {
 #[test]
 fn wall_requests_statistics_without_rows_and_exits_on_escape() {
     let mut session = wall((200, 50), sample::answer());
-    let reads = |effect: &Effect| matches!(effect, Effect::ReadHours { to_ms: None, .. });
+    let reads = |effect: &Effect| matches!(effect, Effect::ReadServiceLevels { to_ms: None, .. });
     assert!(session.effects.iter().any(reads), "{:?}", session.effects);
     session.happens(Message::Hours { to_ms: None, rows: Some(sample::hours()) });
     let looked_at = &session.model.looked_at;

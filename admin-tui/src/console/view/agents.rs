@@ -5,7 +5,7 @@ use language::tr;
 use super::shape::{Columns, MORE, fitting, lasting};
 use crate::cli::AgentRow;
 use crate::console::board::Board;
-use crate::console::list::{Column, Listing, Place, cell, number, text, toned, wide};
+use crate::console::list::{Column, Listing, Place, cell, number, styled_cell, text, wide};
 use crate::console::model::Model;
 use crate::console::subscription::AGENT_COLUMNS;
 use crate::console::theme::Tone;
@@ -71,9 +71,12 @@ pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> 
                 cell(&agent.id),
                 cell(&agent.name),
                 cell(site),
-                toned(format!("{symbol} {}", agent.state_text()), tone),
-                toned(lasting(model, lasts), if is_long { Tone::Warning } else { Tone::Plain }),
-                toned(if is_long { tr!("long") } else { "" }, Tone::Warning),
+                styled_cell(format!("{symbol} {}", agent.state_text()), tone),
+                styled_cell(
+                    lasting(model, lasts),
+                    if is_long { Tone::Warning } else { Tone::Plain },
+                ),
+                styled_cell(if is_long { tr!("long") } else { "" }, Tone::Warning),
                 cell(agent.work.len().to_string()),
                 cell(agent.metrics.as_ref().map_or_else(String::new, let_ring)),
                 cell(agent.queues_text()),

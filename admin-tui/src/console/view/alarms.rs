@@ -11,9 +11,9 @@ use unicode_width::UnicodeWidthStr;
 
 use super::queues;
 use super::shape::{Key, MORE, Shape, lasting};
-use crate::cli::{UNSERVED, holder, unserved_words};
+use crate::cli::{UNSERVED_PREFIX, holder, unserved_message};
 use crate::console::board::Board;
-use crate::console::list::{Column, Listing, Place, cell, number, text, toned, wide};
+use crate::console::list::{Column, Listing, Place, cell, number, styled_cell, text, wide};
 use crate::console::model::Model;
 use crate::console::theme::Tone;
 use crate::output::duration;
@@ -65,7 +65,7 @@ pub(super) fn words<'a>(board: &Board, alarm: &'a stored::Alarm, width: u16) -> 
 }
 
 /// Like `words`, but adds the age of a site loss if it fits. For views without an age column.
-pub(super) fn words_with_time<'a>(
+pub(super) fn text_with_age<'a>(
     model: &Model,
     board: &Board,
     alarm: &'a stored::Alarm,
@@ -125,10 +125,10 @@ fn behind(board: &Board, alarm: &stored::Alarm, width: u16) -> Option<String> {
 ///
 /// Returns `None` for other alarms or if the queue has just become served.
 fn unserved(board: &Board, alarm: &stored::Alarm, width: u16) -> Option<String> {
-    let queue = alarm.id.strip_prefix(UNSERVED)?;
+    let queue = alarm.id.strip_prefix(UNSERVED_PREFIX)?;
     let row = board.queues.iter().find(|row| row.id == queue)?;
     let count = Some(row.unserved).filter(|count| *count > 0)?;
-    let words = unserved_words(queue, count);
+    let words = unserved_message(queue, count);
     Some(match words.width() <= usize::from(width) {
         true => words,
         false => tr!("{queue}: {count} waiting, and nobody is there", queue, count),
@@ -137,7 +137,11 @@ fn unserved(board: &Board, alarm: &stored::Alarm, width: u16) -> Option<String> 
 
 /// Returns who acknowledged an alarm, how long ago, and their handover note, formatted for
 /// concatenation. Missing parts are empty.
-pub(super) fn known_to(model: &Model, board: &Board, alarm: &stored::Alarm) -> [String; 3] {
+pub(super) fn acknowledgement_parts(
+    model: &Model,
+    board: &Board,
+    alarm: &stored::Alarm,
+) -> [String; 3] {
     let who = alarm.acknowledged_by.as_ref().map(|by| format!(" · {by}"));
     let since = alarm.acknowledged_since_ms.map(|since| {
         let time = lasting(model, board.now_ms(model.now).saturating_sub(since));
@@ -173,13 +177,13 @@ pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> 
         };
         vec![
             cell(&alarm.id),
-            toned(state, tone),
+            styled_cell(state, tone),
             cell(words(board, alarm, width)),
             cell(duration(now_ms.saturating_sub(alarm.since_ms))),
             cell(known),
         ]
     });
-    if board.alarms.is_empty() && model.lacks_news(board) {
+    if board.alarms.is_empty() && model.is_state_unknown(board) {
         listing.nothing = "what is wrong now is not known";
     }
     listing

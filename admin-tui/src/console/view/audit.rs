@@ -6,7 +6,7 @@ use language::tr;
 
 use super::shape::{Key, Shape};
 use crate::cli::Act;
-use crate::console::list::{Cell, Column, Listing, Place, cell, text, toned, wide};
+use crate::console::list::{Cell, Column, Listing, Place, cell, styled_cell, text, wide};
 use crate::console::theme::Tone;
 use crate::output::{one_of, time};
 use crate::reconcile::Field;
@@ -48,8 +48,8 @@ fn outcome(act: &Act) -> Cell<'_> {
     let all = act.others.len() + 1;
     match (&act.refused, act.all().filter(|one| one.refused.is_none()).count()) {
         (_, done) if done == all => cell(tr!("done")),
-        (Some(refused), 0) => toned(&refused.code, Tone::Warning),
-        (_, done) => toned(tr!("{done} of {all}", done, all), Tone::Warning),
+        (Some(refused), 0) => styled_cell(&refused.code, Tone::Warning),
+        (_, done) => styled_cell(tr!("{done} of {all}", done, all), Tone::Warning),
     }
 }
 

@@ -30,7 +30,7 @@ const fn columns(more: u16) -> [Column; 8] {
 
 /// Exclusion rules, most informative first: lost agents, then mismatches between contact and agent,
 /// then reasons why an agent is unavailable anyway.
-const TELLING: [&str; 11] = [
+const RULES_BY_RELEVANCE: [&str; 11] = [
     "unreachable",
     "site-out-of-service",
     "site-unreachable",
@@ -44,13 +44,14 @@ const TELLING: [&str; 11] = [
     "not-ready",
 ];
 /// Rules that never exclude an available agent of the queue.
-const NOT_OF_FREE: [&str; 5] = ["offline", "unreachable", "not-ready", "busy", "queue-not-served"];
+const UNAVAILABILITY_RULES: [&str; 5] =
+    ["offline", "unreachable", "not-ready", "busy", "queue-not-served"];
 /// Maximum number of reasons shown.
-pub(super) const REASONS: usize = 3;
+pub(super) const REASONS_MAX: usize = 3;
 
 /// Returns the site whose agents `rule` excludes, or `None` unless the rule concerns the loss of
 /// exactly one site.
-fn city<'a>(rule: &str, sites: &'a [SiteRow]) -> Option<&'a str> {
+fn excluded_site<'a>(rule: &str, sites: &'a [SiteRow]) -> Option<&'a str> {
     let has_excluded = |site: &&SiteRow| {
         let agents = &site.agents_by_state;
         match rule {
@@ -71,9 +72,12 @@ fn city<'a>(rule: &str, sites: &'a [SiteRow]) -> Option<&'a str> {
 /// Returns `None` if no agent is available, or if there are several candidate reasons, since the
 /// node does not say which agents each applies to.
 fn of_free(excluded: &[Exclusion], free: u32) -> Option<&Exclusion> {
-    let mut others = excluded.iter().filter(|other| !NOT_OF_FREE.contains(&other.rule.as_str()));
+    let mut others =
+        excluded.iter().filter(|other| !UNAVAILABILITY_RULES.contains(&other.rule.as_str()));
     match (others.next(), others.next()) {
-        (Some(only), None) if free > 0 && TELLING.contains(&only.rule.as_str()) => Some(only),
+        (Some(only), None) if free > 0 && RULES_BY_RELEVANCE.contains(&only.rule.as_str()) => {
+            Some(only)
+        }
         _ => None,
     }
 }
@@ -88,12 +92,12 @@ pub(super) fn why(
     reasons: usize,
 ) -> String {
     if stage == "stranded" {
-        return stranded();
+        return stranded_text();
     }
     if excluded.is_empty() {
         return tr!("Enter explains it").into();
     }
-    let told = TELLING
+    let told = RULES_BY_RELEVANCE
         .iter()
         .flat_map(|rule| excluded.iter().filter(move |excluded| excluded.rule == *rule));
     let of_free = of_free(excluded, free);
@@ -101,15 +105,15 @@ pub(super) fn why(
     let in_words = |(at, excluded): (usize, &Exclusion)| {
         let Exclusion { rule, about, agents } = excluded;
         let about: &str = match about.as_str() {
-            "" => city(rule, sites).unwrap_or_default(),
+            "" => excluded_site(rule, sites).unwrap_or_default(),
             about => about,
         };
-        let why = labels::rule_in_short(rule, about);
+        let why = labels::short_rule(rule, about);
         match at {
             0 if of_free.is_some() => {
                 tr!("{agents} free {why}", agents = free.min(*agents), why)
             }
-            0 => so_many(*agents, &why),
+            0 => format_excluded_count(*agents, &why),
             _ => tr!("{agents} {why}", agents, why),
         }
     };
@@ -124,20 +128,21 @@ pub(super) fn why(
 /// skill, agent or site unless the console itself adds it.
 pub(crate) fn reasons(sites: &[SiteRow]) -> Vec<(&'static str, String)> {
     let rule = |rule| {
-        let why = labels::rule_in_short(rule, city(rule, sites).unwrap_or_default());
+        let why = labels::short_rule(rule, excluded_site(rule, sites).unwrap_or_default());
         // Include every plural form of "agent", without the count.
-        let form = |agents: u32| so_many(agents, &why).replacen(&agents.to_string(), "", 1);
+        let form =
+            |agents: u32| format_excluded_count(agents, &why).replacen(&agents.to_string(), "", 1);
         (rule, [1, 2, 5].map(form).join(" "))
     };
-    let others = [("stranded", stranded()), ("nobody", nobody())];
-    TELLING.map(rule).into_iter().chain(others).collect()
+    let others = [("stranded", stranded_text()), ("nobody", nobody())];
+    RULES_BY_RELEVANCE.map(rule).into_iter().chain(others).collect()
 }
 
-fn so_many(agents: u32, why: &str) -> String {
+fn format_excluded_count(agents: u32, why: &str) -> String {
     tr!("{agents} agent {why}" | "{agents} agents {why}", agents, why)
 }
 
-fn stranded() -> String {
+fn stranded_text() -> String {
     tr!("its front end is gone: it keeps its place until that is back").into()
 }
 
@@ -167,7 +172,7 @@ pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> 
                 cell(&contact.site),
                 // The column is narrow, so lead with the main reasons rather than with available
                 // agents.
-                cell(why(&contact.stage, &row.excluded, &board.sites, 0, REASONS)),
+                cell(why(&contact.stage, &row.excluded, &board.sites, 0, REASONS_MAX)),
             ]
         }),
         nothing: if place.filter.is_empty() { "nobody waits here" } else { NO_MATCH },
@@ -190,7 +195,7 @@ mod tests {
             about: (*about).into(),
             agents: *agents,
         });
-        why(stage, &excluded.collect::<Vec<_>>(), &[], free, REASONS)
+        why(stage, &excluded.collect::<Vec<_>>(), &[], free, REASONS_MAX)
     }
 
     #[test]

@@ -15,14 +15,14 @@ use crate::console::theme::Tone;
 const OTHERS: u16 = 4;
 
 /// The dialog's wrapped text.
-struct Contents<'a> {
+struct DialogContents<'a> {
     plan: Vec<Cow<'a, str>>,
     question: Vec<Cow<'a, str>>,
     /// Number of plan lines visible at once.
     room: u16,
 }
 
-impl<'a> Contents<'a> {
+impl<'a> DialogContents<'a> {
     fn new((width, height): (u16, u16), question: &'a Question) -> Self {
         let fitting = |text: &'a str| -> Vec<Cow<'a, str>> {
             let wrap = |line| wrapped(Cow::Borrowed(line), usize::from(width - 1), Tone::Plain);
@@ -45,13 +45,14 @@ impl<'a> Contents<'a> {
 
 /// Returns the maximum scroll offset of the plan.
 pub(crate) fn scroll_max(size: (u16, u16), question: &Question) -> usize {
-    let Contents { plan, room, .. } = Contents::new(size, question);
+    let DialogContents { plan, room, .. } = DialogContents::new(size, question);
     plan.len() - usize::from(room)
 }
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, question: &Question) {
     let Rect { x, y, width, height } = canvas.area;
-    let Contents { plan, question: asked, room } = Contents::new((width, height), question);
+    let DialogContents { plan, question: asked, room } =
+        DialogContents::new((width, height), question);
     let tall = room + asked.len() as u16 + OTHERS;
     let area = Rect { x, y: y + height - tall, width, height: tall };
     let mut window = canvas.part(area);

@@ -8,13 +8,13 @@ use ratatui::layout::Rect;
 
 use super::layout::body;
 use super::shape::{Columns, MORE, fitting};
-use crate::cli::{OFFER_GOALS_MS, lost_goal_ms};
+use crate::cli::{OFFER_GOALS_MS, detection_goal_ms};
 use crate::console::board::Board;
 use crate::console::canvas::Canvas;
 use crate::console::demonstration;
 use crate::console::failover::{Course, Loss};
 use crate::console::graph::bar;
-use crate::console::list::{self, Column, Listing, Place, cell, number, text, toned, wide};
+use crate::console::list::{self, Column, Listing, Place, cell, number, styled_cell, text, wide};
 use crate::console::model::Model;
 use crate::console::theme::{Look, Tone};
 use crate::console::views::View;
@@ -36,7 +36,7 @@ const fn columns(more: u16) -> [Column; 4] {
 /// Minimum view height for a multi-line summary above the phases.
 const HEIGHT_ROOMY: u16 = 16;
 /// Width of the drill progress bar.
-const BAR: u16 = 20;
+const BAR_WIDTH: u16 = 20;
 
 /// Returns the current site outage, preferring a drill, then a loss, then a drain. Returns `None`
 /// if all sites are in service.
@@ -136,7 +136,7 @@ fn phases(model: &Model, board: &Board, course: &Course) -> Vec<Phase> {
         None => {}
     }
     all.push(first_offer(course));
-    let goal_ms = lost_goal_ms(course.leader.is_some());
+    let goal_ms = detection_goal_ms(course.leader.is_some());
     let goal = tr!("goal: {goals}", goals = duration(goal_ms));
     let mut lost = phase("lost", course.lost_ms, &tr!("{site} counts as lost", site), &goal);
     if let Some(at) = course.lost_ms {
@@ -296,8 +296,8 @@ pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> 
             let clock = at_ms.map(time).unwrap_or_default();
             let clock = clock.split_once(' ').map_or("", |(_, clock)| clock).to_owned();
             vec![
-                toned(format!("{} {what}", phase.symbol(model.look)), *tone),
-                toned(after.clone(), *tone),
+                styled_cell(format!("{} {what}", phase.symbol(model.look)), *tone),
+                styled_cell(after.clone(), *tone),
                 cell(phase.remark_and_hint()),
                 cell(clock),
             ]
@@ -316,7 +316,7 @@ pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> 
 pub(super) fn object(model: &Model, id: &str) -> Option<View> {
     let course = model.page.course.as_ref()?;
     match id {
-        "leader" => Some(View::of_object("node", &course.leader.as_ref()?.node.to_string())),
+        "leader" => Some(View::for_object("node", &course.leader.as_ref()?.node.to_string())),
         "moved" => {
             let contact = &course.drill.as_ref()?.moved_offer.as_ref()?.contact;
             // A contact id may look like an option.
@@ -326,7 +326,7 @@ pub(super) fn object(model: &Model, id: &str) -> Option<View> {
         "served" => Some(View::Contacts(longest(model.board()?)?.0.to_owned())),
         "report" => report(model),
         "offer" => None,
-        _ => Some(View::of_object("site", &course.site)),
+        _ => Some(View::for_object("site", &course.site)),
     }
 }
 
@@ -355,7 +355,7 @@ pub(crate) fn phases_text(model: &Model) -> Option<String> {
 /// Returns the CLI report view for the displayed drill, or `None` if the outage is not a drill.
 pub(crate) fn report(model: &Model) -> Option<View> {
     match model.view() {
-        View::Failover(Loss::Drill(drill)) => Some(View::of_object("drill", &drill.to_string())),
+        View::Failover(Loss::Drill(drill)) => Some(View::for_object("drill", &drill.to_string())),
         _ => None,
     }
 }
@@ -375,12 +375,12 @@ pub(super) fn undo(model: &Model) -> Option<String> {
 // -- Drawing ----------------------------------------------------------------------------------------
 
 /// Returns the height of the summary above the phases.
-fn lines_above(height: u16) -> u16 {
+fn summary_height(height: u16) -> u16 {
     if height < HEIGHT_ROOMY { 1 } else { 4 }
 }
 
 fn below(area: Rect) -> Rect {
-    let above = lines_above(area.height);
+    let above = summary_height(area.height);
     Rect { y: area.y + above, height: area.height.saturating_sub(above), ..area }
 }
 
@@ -395,12 +395,16 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, listing: &Listing<'_>
     let mut lines: Vec<_> = story.into_iter().collect();
     match (&model.page.course, model.board()) {
         (Some(course), Some(board)) => {
-            lines.extend([state(model, board, course), service(board, course), purpose(course)]);
+            lines.extend([
+                state(model, board, course),
+                service(board, course),
+                drill_objective(course),
+            ]);
         }
         _ => lines.extend(model.page.lines.first().map(|why| (why.clone(), Tone::Warning))),
     }
     // Leave a blank line below the summary.
-    let room = lines_above(area.height).saturating_sub(1).max(1);
+    let room = summary_height(area.height).saturating_sub(1).max(1);
     for (y, (line, tone)) in (0..room).zip(&lines) {
         canvas.text(0, y, area.width, line, *tone);
     }
@@ -449,8 +453,8 @@ fn state(model: &Model, board: &Board, course: &Course) -> (String, Tone) {
     if drill.aborted.is_some() || gone_ms >= all_ms {
         return (tr!("the failure is over, {site} comes back", site), Tone::Plain);
     }
-    let done = bar(model.look, gone_ms, all_ms, BAR);
-    let left = usize::from(BAR).saturating_sub(done.chars().count());
+    let done = bar(model.look, gone_ms, all_ms, BAR_WIDTH);
+    let left = usize::from(BAR_WIDTH).saturating_sub(done.chars().count());
     let left = model.look.symbols().line.repeat(left);
     let (some, all) = (duration(gone_ms / 1_000 * 1_000), duration(all_ms));
     (format!("{done}{left} {}", tr!("{some} of {all}", some, all)), Tone::Warning)
@@ -458,7 +462,7 @@ fn state(model: &Model, board: &Board, course: &Course) -> (String, Tone) {
 
 /// Returns a line with the current service figures and the thresholds that would abort the drill.
 fn service(board: &Board, course: &Course) -> (String, Tone) {
-    let waiting: u64 = board.queues.iter().map(|queue| u64::from(queue.all_waiting())).sum();
+    let waiting: u64 = board.queues.iter().map(|queue| u64::from(queue.total_waiting())).sum();
     let (_, wait_ms) = longest(board).unwrap_or_default();
     let drill = course.drill.as_ref();
     let stop = drill.and_then(|drill| drill.plan.as_ref()?.stop).unwrap_or_default();
@@ -484,7 +488,7 @@ fn service(board: &Board, course: &Course) -> (String, Tone) {
 }
 
 /// Returns the drill's objective.
-fn purpose(course: &Course) -> (String, Tone) {
+fn drill_objective(course: &Course) -> (String, Tone) {
     let plan = course.drill.as_ref().and_then(|drill| drill.plan.as_ref());
     let objective = plan.and_then(|plan| plan.objective.as_ref());
     (objective.map(|text| tr!("objective: {text}", text)).unwrap_or_default(), Tone::Dim)

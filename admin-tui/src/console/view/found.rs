@@ -1,9 +1,9 @@
 //! Search results: contacts, agents, queues, sites and codes.
 
 use super::shape::{Key, MORE, Shape};
-use crate::cli::{Found, Hit, HitKind, NOTHING_FOUND};
+use crate::cli::{Found, NOTHING_FOUND, SearchHit, SearchHitKind};
 use crate::console::explanation::EXPLAIN;
-use crate::console::list::{Column, Listing, Place, cell, number, text, toned, wide};
+use crate::console::list::{Column, Listing, Place, cell, number, styled_cell, text, wide};
 use crate::console::model::Model;
 use crate::console::theme::Tone;
 use crate::console::views::View;
@@ -24,7 +24,7 @@ const fn columns(more: u16) -> [Column; 10] {
     ]
 }
 
-const SHAPE: Shape<Hit> = Shape {
+const SHAPE: Shape<SearchHit> = Shape {
     columns: [&columns(0), &columns(MORE)],
     nothing: NOTHING_FOUND,
     id,
@@ -47,16 +47,16 @@ const SHAPE: Shape<Hit> = Shape {
 };
 
 /// Returns a unique row id. A queue and a site can share an id, and ingresses reuse contact ids.
-fn id(hit: &Hit) -> String {
+fn id(hit: &SearchHit) -> String {
     format!("{:?} {} {}", hit.kind, hit.arrived_ms.unwrap_or(0), hit.id)
 }
 
 pub(super) fn listing<'a>(found: &'a Found, place: &Place) -> Listing<'a> {
     SHAPE.list(&found.found, place, move |hit| {
         let time = |ms: Option<u64>| ms.map(duration).unwrap_or_default();
-        let live = hit.kind == HitKind::Contact && hit.talk_ms.is_none();
+        let live = hit.kind == SearchHitKind::Contact && hit.talk_ms.is_none();
         // A code has no name other than its id.
-        let unnamed = if hit.kind == HitKind::Code { hit.id.as_str() } else { "" };
+        let unnamed = if hit.kind == SearchHitKind::Code { hit.id.as_str() } else { "" };
         vec![
             cell(hit.kind_text()),
             cell(hit.arrived_ms.map(|ms| found.time(ms)).unwrap_or_default()),
@@ -66,13 +66,13 @@ pub(super) fn listing<'a>(found: &'a Found, place: &Place) -> Listing<'a> {
             cell(hit.agent.as_deref().unwrap_or_default()),
             cell(time(hit.waited_ms)),
             cell(time(hit.talk_ms)),
-            toned(&hit.state_text, if live { Tone::Good } else { Tone::Plain }),
+            styled_cell(&hit.state_text, if live { Tone::Good } else { Tone::Plain }),
             cell(&hit.id),
         ]
     })
 }
 
-fn find<'a>(model: &'a Model, row: &str) -> Option<&'a Hit> {
+fn find<'a>(model: &'a Model, row: &str) -> Option<&'a SearchHit> {
     let found = model.finding.as_ref()?.found.as_deref()?;
     found.found.iter().find(|hit| id(hit) == row)
 }
@@ -82,11 +82,11 @@ pub(super) fn object(model: &Model, row: &str) -> Option<View> {
     let hit = find(model, row)?;
     let id = &*hit.id;
     Some(match hit.kind {
-        HitKind::Contact => View::of_contact(id),
-        HitKind::Agent => View::of_object("agent", id),
-        HitKind::Queue => View::of_object("queue", id),
-        HitKind::Site => View::of_object("site", id),
-        HitKind::Code => View::Page(vec![[EXPLAIN, id].map(str::to_owned).to_vec()]),
+        SearchHitKind::Contact => View::of_contact(id),
+        SearchHitKind::Agent => View::for_object("agent", id),
+        SearchHitKind::Queue => View::for_object("queue", id),
+        SearchHitKind::Site => View::for_object("site", id),
+        SearchHitKind::Code => View::Page(vec![[EXPLAIN, id].map(str::to_owned).to_vec()]),
     })
 }
 

@@ -16,29 +16,29 @@ use unicode_width::UnicodeWidthStr;
 
 use super::layout::{HEIGHT_MIN, HEIGHT_ROOMY, WIDTH_MIN, body, is_too_small, top};
 use super::{alarms, dialog, failover, listing, page, timeline, wall, wallboard};
-use crate::cli::{UNSERVED, missing_majority, typed};
-use crate::console::actions::{Does, On, keys_of};
+use crate::cli::{UNSERVED_PREFIX, missing_majority, typed};
+use crate::console::actions::{Does, On, bindings_for};
 use crate::console::board::Board;
 use crate::console::canvas::Canvas;
 use crate::console::completion;
-use crate::console::frames::age_up_to;
+use crate::console::frames::snapshot_age_max;
 use crate::console::list::{self, Place};
-use crate::console::model::{Entry, Model, Silence, Weight};
+use crate::console::model::{Entry, FeedOutage, Model, Weight};
 use crate::console::operations::drill_banner;
 use crate::console::theme::Tone;
-use crate::console::typed::{expected, own_command, suggestions};
+use crate::console::typed::{console_command, expected, suggestions};
 use crate::console::views::View;
 use crate::labels;
 use crate::output::duration;
 
 /// Below this width the header is abbreviated, with the cluster, site and role first.
-const WIDTH_USUAL: u16 = 70;
+const FULL_HEADER_WIDTH_MIN: u16 = 70;
 /// Minimum width at which the header shows the node's cluster role.
-const WIDTH_ROOMY: u16 = 100;
+const ROLE_WIDTH_MIN: u16 = 100;
 /// How long a running command's latest message displaces key hints.
-const HEARD_FOR: Duration = Duration::from_secs(5);
+const MESSAGE_DISPLAY_TIME: Duration = Duration::from_secs(5);
 /// Maximum length of the view name in the back-key hint.
-const BACK_TO: usize = 16;
+const BACK_LABEL_MAX: usize = 16;
 
 /// Draws the whole screen.
 pub(crate) fn draw(canvas: &mut Canvas<'_>, model: &Model) {
@@ -60,17 +60,17 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, model: &Model) {
             let banner = banner(model, model.latest().unwrap_or(board));
             has_way = height >= HEIGHT_ROOMY || banner.is_empty();
             if has_way {
-                draw_way(canvas, top - 1, model);
+                draw_breadcrumbs(canvas, top - 1, model);
             }
             if !banner.is_empty() {
                 canvas.text(0, 1, width, &format!(" {banner}"), Tone::Banner);
                 canvas.paint_row(1, Tone::Banner);
             }
             let mut part = canvas.part(body((width, height)));
-            part.stale = board.is_old(model.now) || model.is_late_by().is_some();
+            part.stale = board.is_old(model.now) || model.overdue_age().is_some();
             draw_view(&mut part, model, board);
         }
-        None => draw_beginning(canvas, model),
+        None => draw_startup(canvas, model),
     }
     draw_bottom(canvas, model, has_way);
     if let Some(question) = model.questions.front().filter(|question| question.since.is_some()) {
@@ -78,15 +78,15 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, model: &Model) {
     }
 }
 
-fn draw_beginning(canvas: &mut Canvas<'_>, model: &Model) {
+fn draw_startup(canvas: &mut Canvas<'_>, model: &Model) {
     let width = canvas.area.width;
     canvas.text(0, 0, width, "Quorumcall", Tone::Title);
     let words = match &model.silence {
         None => tr!("asking the cluster …").to_owned(),
-        Some(Silence { why, bars: true, .. }) => {
+        Some(FeedOutage { why, bars: true, .. }) => {
             tr!("you may not look at it: {why}", why = received(why))
         }
-        Some(Silence { since, why, .. }) => {
+        Some(FeedOutage { since, why, .. }) => {
             let for_ms = model.now.saturating_sub(*since).as_millis() as u64;
             let (time, why) = (duration(for_ms), received(why));
             tr!("no node answers for {time}: {why}", time, why)
@@ -116,8 +116,9 @@ fn draw_view(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
 fn draw_header(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
     let width = canvas.area.width;
     let freshness = &board.freshness;
-    let is_narrow = width < WIDTH_USUAL;
-    let (age_ms, up_to_ms) = (board.age_ms(model.now), age_up_to(model.view()).as_millis() as u64);
+    let is_narrow = width < FULL_HEADER_WIDTH_MIN;
+    let (age_ms, up_to_ms) =
+        (board.age_ms(model.now), snapshot_age_max(model.view()).as_millis() as u64);
     let age = match age_ms {
         // The screen is not redrawn sooner, so show an upper bound.
         Some(ms) if ms < up_to_ms => duration(up_to_ms),
@@ -133,7 +134,7 @@ fn draw_header(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
         _ => age,
     };
     let age_tone = if board.is_old(model.now) { Tone::Critical } else { Tone::Good };
-    let (right, right_tone) = match model.elevated_for() {
+    let (right, right_tone) = match model.elevation_left_ms() {
         Some(left) => {
             // Whole minutes are enough on a narrow screen.
             let step = if is_narrow && left >= 60_000 { 60_000 } else { 1_000 };
@@ -155,7 +156,7 @@ fn draw_header(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
         let rest = format!(" {site} {role} {node}");
         left.parts(0, 0, &[cluster, (&rest, Tone::Plain)]);
     } else {
-        let part = if width < WIDTH_ROOMY { "" } else { fixed(freshness.part) };
+        let part = if width < ROLE_WIDTH_MIN { "" } else { fixed(freshness.part) };
         let comma = if part.is_empty() { "" } else { ", " };
         let who = format!("{place}{comma}{part}");
         let viewer = format!("{} {role}", board.viewer.principal);
@@ -179,7 +180,7 @@ fn banner(model: &Model, board: &Board) -> String {
         }
         say(tr!("DRILL {drill}", drill = drill.id), more);
     }
-    let own = model.islands.whose_board(board.epoch);
+    let own = model.islands.island_for_epoch(board.epoch);
     for island in model.islands.now() {
         let site = &island.site;
         match own.is_some_and(|own| own.number == island.number) {
@@ -195,10 +196,10 @@ fn banner(model: &Model, board: &Board) -> String {
     if let Some(why) = &freshness.halted {
         let why = received(why);
         say(tr!("node {node} HAS STOPPED", node), tr!("node {node} HAS STOPPED: {why}", node, why));
-    } else if let Some(Silence { why, bars: true, .. }) = &model.silence {
+    } else if let Some(FeedOutage { why, bars: true, .. }) = &model.silence {
         let more = tr!("YOU MAY NOT LOOK ANY MORE: {why}", why = received(why));
         say(tr!("NOT PERMITTED").into(), more);
-    } else if let Some(Silence { since, why, .. }) = &model.silence {
+    } else if let Some(FeedOutage { since, why, .. }) = &model.silence {
         let for_ms = model.now.saturating_sub(*since).as_millis() as u64;
         let (time, why) = (duration(for_ms / 1_000 * 1_000), received(why));
         say(tr!("NO ANSWER").into(), tr!("NO NODE ANSWERS for {time}: {why}", time, why));
@@ -215,7 +216,8 @@ fn banner(model: &Model, board: &Board) -> String {
     // These views already show alarms.
     if !matches!(model.view(), View::Wallboard | View::Wall | View::Alarms) {
         let open = board.alarms.iter().filter(|alarm| alarm.shelved_until_ms.is_none());
-        let unserved: Vec<_> = open.filter_map(|alarm| alarm.id.strip_prefix(UNSERVED)).collect();
+        let unserved: Vec<_> =
+            open.filter_map(|alarm| alarm.id.strip_prefix(UNSERVED_PREFIX)).collect();
         if let [first, ..] = unserved[..] {
             let more = tr!("NOBODY SERVES {queue}", queue = unserved.join(", "));
             say(tr!("NOBODY SERVES {queue}", queue = first), more);
@@ -241,14 +243,14 @@ fn banner(model: &Model, board: &Board) -> String {
     if is_too_much { joined(|(short, _)| short) } else { more }
 }
 
-fn draw_way(canvas: &mut Canvas<'_>, y: u16, model: &Model) {
+fn draw_breadcrumbs(canvas: &mut Canvas<'_>, y: u16, model: &Model) {
     let crumb = format!(" {} ", canvas.look.symbols().crumb);
-    let titles: Vec<_> = model.crumbs().iter().map(View::title).collect();
+    let titles: Vec<_> = model.breadcrumbs().iter().map(View::title).collect();
     let place = model.place();
     let mut x = canvas.parts(0, y, &[(&titles.join(&crumb), Tone::Title)]);
     if let Some(listing) = listing(model, model.view(), &place) {
         let all = listing.total;
-        let is_gone = place.selected.is_some() && !place.is_in_sight(&listing);
+        let is_gone = place.selected.is_some() && !place.is_selection_loaded(&listing);
         let some = if is_gone { 0 } else { all.min(place.at + 1) };
         let count = format!("  {}", tr!("{some} of {all}", some, all));
         x += canvas.text(x, y, canvas.area.width - x, &count, Tone::Dim);
@@ -257,15 +259,15 @@ fn draw_way(canvas: &mut Canvas<'_>, y: u16, model: &Model) {
         (View::Nodes, Some(board)) => {
             (format!("  {}", tr!("term {term}", term = board.freshness.term)), Tone::Dim)
         }
-        (View::Contacts(queue), Some(board)) => (closed(model, board, queue), Tone::Warning),
+        (View::Contacts(queue), Some(board)) => (closed_label(model, board, queue), Tone::Warning),
         _ => (String::new(), Tone::Plain),
     };
     x += canvas.text(x, y, canvas.area.width - x, &more, tone);
-    if let Some(age) = model.is_late_by() {
+    if let Some(age) = model.overdue_age() {
         let age = format!("  {}", tr!("read {age} ago", age = duration(age.as_secs() * 1_000)));
         x += canvas.text(x, y, canvas.area.width - x, &age, Tone::Warning);
     }
-    draw_choice(canvas, x, y, &place);
+    draw_marks_and_filter(canvas, x, y, &place);
     // The wallboard's short breadcrumb leaves room for hints.
     if *model.view() == View::Wallboard && wallboard::has_lists(model) {
         wallboard::draw_hints(canvas, x + 2, y, model);
@@ -273,7 +275,7 @@ fn draw_way(canvas: &mut Canvas<'_>, y: u16, model: &Model) {
 }
 
 /// Draws the marked-row count and the filter. Returns the next free column.
-fn draw_choice(canvas: &mut Canvas<'_>, x: u16, y: u16, place: &Place) -> u16 {
+fn draw_marks_and_filter(canvas: &mut Canvas<'_>, x: u16, y: u16, place: &Place) -> u16 {
     let marked = match place.marked.len() {
         0 => String::new(),
         // The next command applies to these rows only if the cursor is on one of them.
@@ -288,7 +290,7 @@ fn draw_choice(canvas: &mut Canvas<'_>, x: u16, y: u16, place: &Place) -> u16 {
 }
 
 /// Returns a label saying that the queue is closed and when it reopens. Empty if the queue is open.
-fn closed(model: &Model, board: &Board, queue: &str) -> String {
+fn closed_label(model: &Model, board: &Board, queue: &str) -> String {
     let shown = board.queues.iter().find(|row| row.id == queue && !row.open);
     let Some(shown) = shown else { return String::new() };
     let words = match shown.opens() {
@@ -309,7 +311,7 @@ fn draw_bottom(canvas: &mut Canvas<'_>, model: &Model, has_way: bool) {
     match (&model.entry, &model.notice) {
         (Some(Entry::Filter(typing)), _) => canvas.typed(y, "/", typing.before(), typing.text()),
         (Some(Entry::Line(typing, _)), notice) => {
-            let own = own_command(typing.before());
+            let own = console_command(typing.before());
             let objects = |value: &str| completion::objects(model, value);
             let mut found =
                 own.map_or_else(|| suggestions(typing.before(), objects), |own| vec![own]);
@@ -338,22 +340,23 @@ fn draw_bottom(canvas: &mut Canvas<'_>, model: &Model, has_way: bool) {
                 Weight::Refused => Tone::Warning,
                 Weight::Unknown => Tone::Critical,
             };
-            const IN_FULL: u16 = 12;
-            let room = if notice.is_outcome { width.saturating_sub(IN_FULL) } else { width };
+            const IN_FULL_HINT_WIDTH: u16 = 12;
+            let room =
+                if notice.is_outcome { width.saturating_sub(IN_FULL_HINT_WIDTH) } else { width };
             let mut end = canvas.text(0, y, room, &notice.text, tone);
             if notice.is_outcome {
                 let words = [("v", Tone::Key), (" ", Tone::Dim), (tr!("in full"), Tone::Dim)];
                 end = canvas.parts(end + 2, y, &words);
             }
-            if end + 2 <= last_hints_at(model) {
-                draw_last_hints(canvas, y, model);
+            if end + 2 <= fixed_hints_column(model) {
+                draw_fixed_hints(canvas, y, model);
             }
         }
         (None, None) => {
             let mut x = match model.tasks() {
                 [] => 0,
                 // Give immediate feedback for a key press, before the plan arrives.
-                [.., task] if model.now.saturating_sub(task.heard_at) < HEARD_FOR => {
+                [.., task] if model.now.saturating_sub(task.heard_at) < MESSAGE_DISPLAY_TIME => {
                     let words = tr!("under way: {task}", task = task.words());
                     canvas.text(0, y, width / 2, &words, Tone::Good) + 2
                 }
@@ -364,7 +367,7 @@ fn draw_bottom(canvas: &mut Canvas<'_>, model: &Model, has_way: bool) {
                 }
             };
             if !has_way {
-                let end = draw_choice(canvas, x, y, &model.place());
+                let end = draw_marks_and_filter(canvas, x, y, &model.place());
                 x = if end > x { end + 2 } else { x };
             }
             draw_hints(canvas, x, y, model);
@@ -373,14 +376,15 @@ fn draw_bottom(canvas: &mut Canvas<'_>, model: &Model, has_way: bool) {
 }
 
 /// Returns the key hints that are always visible: back and help.
-fn last_hints(model: &Model) -> Vec<(&'static str, String)> {
-    let is_narrow = model.size.0 < WIDTH_USUAL;
+fn fixed_hints(model: &Model) -> Vec<(&'static str, String)> {
+    let is_narrow = model.size.0 < FULL_HEADER_WIDTH_MIN;
     let back = match model.behind() {
         _ if !model.place().filter.is_empty() => Some(("Esc", tr!("all rows").to_owned())),
         None if is_narrow => None,
         None => Some(("q", fixed("quit").to_owned())),
         Some(view) => {
-            let title = Some(view.title()).filter(|title| !is_narrow && title.width() <= BACK_TO);
+            let title =
+                Some(view.title()).filter(|title| !is_narrow && title.width() <= BACK_LABEL_MAX);
             Some(("Esc", title.unwrap_or_else(|| fixed("back").to_owned())))
         }
     };
@@ -388,28 +392,28 @@ fn last_hints(model: &Model) -> Vec<(&'static str, String)> {
 }
 
 /// Returns the column at which the always-visible hints start.
-fn last_hints_at(model: &Model) -> u16 {
+fn fixed_hints_column(model: &Model) -> u16 {
     let width = |(key, name): &(&str, String)| key.width() + 1 + name.width();
-    let all = last_hints(model);
+    let all = fixed_hints(model);
     let width = all.iter().map(width).sum::<usize>() + 2 * (all.len() - 1);
     model.size.0.saturating_sub(width as u16)
 }
 
-fn draw_last_hints(canvas: &mut Canvas<'_>, y: u16, model: &Model) {
-    let mut x = last_hints_at(model);
-    for (key, name) in last_hints(model) {
+fn draw_fixed_hints(canvas: &mut Canvas<'_>, y: u16, model: &Model) {
+    let mut x = fixed_hints_column(model);
+    for (key, name) in fixed_hints(model) {
         x = canvas.parts(x, y, &[(key, Tone::Key), (" ", Tone::Dim), (&name, Tone::Dim)]) + 2;
     }
 }
 
 fn draw_hints(canvas: &mut Canvas<'_>, mut x: u16, y: u16, model: &Model) {
-    draw_last_hints(canvas, y, model);
+    draw_fixed_hints(canvas, y, model);
     // The wall display is unattended.
     if *model.view() == View::Wall {
         return;
     }
     let is_first = *model.view() == View::Wallboard;
-    let (particular, general): (Vec<_>, Vec<_>) = keys_of(model.view())
+    let (particular, general): (Vec<_>, Vec<_>) = bindings_for(model.view())
         .filter(|action| action.is_there(model))
         .filter(|action| match action.does {
             Does::Move(_) | Does::Go(_) | Does::Stop => false,
@@ -423,7 +427,7 @@ fn draw_hints(canvas: &mut Canvas<'_>, mut x: u16, y: u16, model: &Model) {
             _ => true,
         })
         .partition(|action| !matches!(action.on, On::Anywhere | On::Lists | On::Sorted));
-    let end = last_hints_at(model);
+    let end = fixed_hints_column(model);
     let is_last = |does: Does| match does {
         Does::Help | Does::Back => true,
         Does::Quit => is_first,

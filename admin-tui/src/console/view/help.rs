@@ -4,7 +4,7 @@
 use language::{fixed, tr};
 
 use super::{name, wallboard};
-use crate::console::actions::{Action, On, keys_of};
+use crate::console::actions::{Action, On, bindings_for};
 use crate::console::bindings::ACTIONS;
 use crate::console::canvas::StyledLine;
 use crate::console::key::KeyPress;
@@ -14,7 +14,7 @@ use crate::console::typed::commands;
 use crate::console::views::View;
 
 /// Returns general notes that apply to all keys and commands.
-fn how() -> [&'static str; 3] {
+fn general_notes() -> [&'static str; 3] {
     [
         tr!(
             "Boards and lists come from one node's copy; the header says whose, and how old it is. Pages say it themselves."
@@ -29,13 +29,13 @@ fn how() -> [&'static str; 3] {
 }
 
 /// Returns the view from which help was opened, and its selected row.
-fn place(model: &Model) -> (View, Option<String>) {
+fn origin_view(model: &Model) -> (View, Option<String>) {
     let view = model.behind().cloned().unwrap_or(View::Wallboard);
     let row = match &view {
         View::Wallboard => model.spot.clone().or_else(|| wallboard::chosen(model)),
         // Rows in these views are moments and phases, not objects.
         View::Timeline | View::Failover(_) => None,
-        list => model.place_in(list).selected.map(|id| (list.clone(), id)),
+        list => model.list_state_for(list).selected.map(|id| (list.clone(), id)),
     };
     let row = row.map(|(list, id)| name(model, &list, &id).unwrap_or(id));
     (view, row.filter(|name| !name.is_empty()))
@@ -52,10 +52,10 @@ fn told(
 }
 
 pub(super) fn lines(model: &Model) -> Vec<StyledLine<'static>> {
-    let (view, row) = place(model);
+    let (view, row) = origin_view(model);
     let is_there = |action: &&Action| action.is_there(model);
     let (everywhere, here): (Vec<_>, Vec<_>) =
-        keys_of(&view).filter(is_there).partition(|action| action.on == On::Anywhere);
+        bindings_for(&view).filter(is_there).partition(|action| action.on == On::Anywhere);
     let title = match &row {
         Some(row) => format!("{} {} {row}", view.title(), model.look.symbols().crumb),
         None => view.title(),
@@ -65,7 +65,7 @@ pub(super) fn lines(model: &Model) -> Vec<StyledLine<'static>> {
     all.extend(here.into_iter().map(|it| told(it, it.keys_on(&view), row.as_deref())));
     all.push(heading(tr!("anywhere")));
     all.extend(everywhere.into_iter().map(|it| told(it, it.keys_on(&view), None)));
-    all.extend(how().map(|line| (line.into(), Tone::Plain)));
+    all.extend(general_notes().map(|line| (line.into(), Tone::Plain)));
     let mut last = String::new();
     for action in ACTIONS.iter().filter(is_there).filter(|action| !action.is_on(&view)) {
         let title = match action.on {

@@ -28,7 +28,7 @@ use crate::console::failover::Loss;
 use crate::console::finding::Finding;
 use crate::console::list::{Listing, Place};
 use crate::console::model::Model;
-use crate::console::views::{Spot, View};
+use crate::console::views::{View, WallboardRow};
 
 pub(crate) use dialog::scroll_max;
 pub(crate) use failover::{phases_text, present, report};
@@ -39,7 +39,7 @@ pub(crate) use page::{page_lines, page_text};
 pub(crate) use queues::{has_waiting, worst as worst_queue};
 pub(crate) use timeline::{cell_at, cells, moment};
 pub(crate) use wallboard::{
-    chosen, chosen_alarm, has_agents, has_events, has_lists, list_at, spots,
+    chosen, has_agents, has_events, has_lists, list_at, selected_alarm, spots,
 };
 
 /// Returns a view's list, or `None` if the view is not a list or no snapshot has arrived.
@@ -78,7 +78,7 @@ impl Model {
     pub(crate) fn selected(&self) -> Option<String> {
         let place = self.place();
         let listing = listing(self, self.view(), &place)?;
-        place.selected.clone().filter(|_| place.is_in_sight(&listing))
+        place.selected.clone().filter(|_| place.is_selection_loaded(&listing))
     }
 }
 
@@ -146,7 +146,7 @@ fn name(model: &Model, view: &View, id: &str) -> Option<String> {
 }
 
 /// Returns a row's name followed by its alphanumeric fields, stripped of symbols. Never empty.
-pub(crate) fn fields(model: &Model, (list, id): &Spot) -> Vec<String> {
+pub(crate) fn fields(model: &Model, (list, id): &WallboardRow) -> Vec<String> {
     let mut fields = vec![name(model, list, id).unwrap_or_else(|| id.clone())];
     // Wallboard panels show the unfiltered rows of their views.
     let place = if list == model.view() { model.place() } else { Place::default() };

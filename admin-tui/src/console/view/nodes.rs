@@ -6,7 +6,7 @@ use language::{fixed, tr};
 use super::shape::{Key, MORE, Shape};
 use crate::cli::NodeRow;
 use crate::console::board::Board;
-use crate::console::list::{Column, Listing, Place, cell, number, text, toned, wide};
+use crate::console::list::{Column, Listing, Place, cell, number, styled_cell, text, wide};
 use crate::console::theme::Tone;
 use crate::output::duration;
 
@@ -82,14 +82,14 @@ pub(super) fn listing<'a>(board: &'a Board, place: &Place) -> Listing<'a> {
             cell(node.id.to_string()),
             cell(&node.site),
             cell(node.role_text()),
-            toned(fixed(node.state), state),
+            styled_cell(fixed(node.state), state),
             cell(number(node.applied)),
             cell(number(node.lag)),
             cell(node.heard_ms.map(duration).unwrap_or_default()),
             cell(node.round_trip_us.map(round_trip).unwrap_or_default()),
             cell(node.clock_text()),
-            toned(node.disk_text(), disk_tone),
-            toned(certificate.map(duration).unwrap_or_default(), certificate_tone),
+            styled_cell(node.disk_text(), disk_tone),
+            styled_cell(certificate.map(duration).unwrap_or_default(), certificate_tone),
             cell(node.program.as_deref().unwrap_or_default()),
             cell(&node.address),
         ]

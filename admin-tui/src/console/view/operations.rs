@@ -1,7 +1,7 @@
 //! The list of operations in progress.
 
 use super::shape::{Key, MORE, Shape};
-use crate::console::list::{Column, Listing, Place, cell, text, toned, wide};
+use crate::console::list::{Column, Listing, Place, cell, styled_cell, text, wide};
 use crate::console::model::Model;
 use crate::console::operations::Operation;
 
@@ -35,7 +35,7 @@ const SHAPE: Shape<Operation> = Shape {
 pub(super) fn listing<'a>(model: &'a Model, place: &Place) -> Listing<'a> {
     SHAPE.list(&model.operations, place, |operation| {
         vec![
-            toned(operation.kind_text(), operation.tone),
+            styled_cell(operation.kind_text(), operation.tone),
             cell(&operation.what),
             cell(&operation.progress),
             cell(&operation.ends),

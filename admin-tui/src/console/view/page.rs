@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use language::{Sought, fixed, tr};
+use language::{SearchTerm, fixed, tr};
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use super::help;
@@ -20,10 +20,10 @@ fn lines(model: &Model) -> Vec<StyledLine<'_>> {
     let mut all = text(model);
     let place = model.place();
     if !place.filter.is_empty() {
-        let wanted: Vec<_> = place.filter.split_whitespace().map(Sought::new).collect();
+        let wanted: Vec<_> = place.filter.split_whitespace().map(SearchTerm::new).collect();
         all.retain(|(line, _)| {
             let text = language::fold(line);
-            names_columns(line) || wanted.iter().all(|word| word.is_in(&text))
+            is_table_header(line) || wanted.iter().all(|word| word.is_in(&text))
         });
         if all.is_empty() {
             all.push((fixed(NO_MATCH).into(), Tone::Dim));
@@ -33,22 +33,22 @@ fn lines(model: &Model) -> Vec<StyledLine<'_>> {
 }
 
 /// Returns whether a line is a table header, that is, several upper-case words.
-fn names_columns(line: &str) -> bool {
+fn is_table_header(line: &str) -> bool {
     line.contains("  ") && line.contains(char::is_uppercase) && !line.contains(char::is_lowercase)
 }
 
 /// Wraps a line with a hanging indent. Words wider than the screen continue unindented so that they
 /// can be copied.
 pub(super) fn wrapped(line: Cow<'_, str>, width: usize, tone: Tone) -> Vec<StyledLine<'_>> {
-    const SET_IN: &str = "    ";
-    if line.width() <= width || width <= SET_IN.len() * 2 {
+    const INDENT: &str = "    ";
+    if line.width() <= width || width <= INDENT.len() * 2 {
         return vec![(line, tone)];
     }
     let mut all = Vec::new();
     let mut row = String::new();
     for word in line.split_inclusive(' ') {
         if row.width() + word.trim_end().width() > width && !row.trim().is_empty() {
-            all.push(std::mem::replace(&mut row, SET_IN.into()));
+            all.push(std::mem::replace(&mut row, INDENT.into()));
         }
         // Do not carry column padding over to the next row.
         if word == " " && !all.is_empty() && row.trim().is_empty() {
@@ -178,9 +178,11 @@ mod tests {
 
     #[test]
     fn filter_keeps_table_headers() {
-        assert!(names_columns("FROM       AGENT  RANG IN VAIN") && names_columns("ВІД  ОПЕРАТОР"));
+        assert!(
+            is_table_header("FROM       AGENT  RANG IN VAIN") && is_table_header("ВІД  ОПЕРАТОР")
+        );
         for other in ["anna  12", "  +380441234567  12", "VIP", ""] {
-            assert!(!names_columns(other), "{other}");
+            assert!(!is_table_header(other), "{other}");
         }
     }
 

@@ -8,18 +8,24 @@ use crate::cli::QueueRow;
 use crate::console::board::Board;
 use crate::console::figures::{level_tone, wait_tone};
 use crate::console::graph::curve;
-use crate::console::hours::{Hours, QUARTERS};
-use crate::console::list::{self, Column, Listing, Place, cell, number, text, toned, wide};
+use crate::console::hours::{Hours, INTERVAL_COUNT};
+use crate::console::list::{self, Column, Listing, Place, cell, number, styled_cell, text, wide};
 use crate::console::model::Model;
 use crate::console::theme::Tone;
 use crate::output::{duration, percent};
 
 /// Index of the current service level column.
-const LEVEL_NOW: usize = 5;
+const SERVICE_LEVEL_COLUMN: usize = 5;
 
 /// Sparkline widths (one cell per 15 minutes) with their column sets, widest first.
-const CURVES: [(u16, Columns); 3] = [
-    (QUARTERS, [&columns(0, "LAST 8 HOURS", QUARTERS), &columns(MORE, "LAST 8 HOURS", QUARTERS)]),
+const SPARKLINE_LAYOUTS: [(u16, Columns); 3] = [
+    (
+        INTERVAL_COUNT,
+        [
+            &columns(0, "LAST 8 HOURS", INTERVAL_COUNT),
+            &columns(MORE, "LAST 8 HOURS", INTERVAL_COUNT),
+        ],
+    ),
     (16, [&columns(0, "LAST 4 HOURS", 16), &columns(MORE, "LAST 4 HOURS", 16)]),
     (12, [&columns(0, "LAST 3 HOURS", 12), &columns(MORE, "LAST 3 HOURS", 12)]),
 ];
@@ -49,7 +55,8 @@ const fn columns(more: u16, curve: &'static str, quarters: u16) -> [Column; 18] 
 
 /// Returns the widest sparkline that displaces no other column at `width`, with its column set.
 fn columns_in(width: u16) -> (u16, &'static [Column]) {
-    let [long, middle, short] = CURVES.map(|(quarters, columns)| (quarters, fitting(columns)));
+    let [long, middle, short] =
+        SPARKLINE_LAYOUTS.map(|(quarters, columns)| (quarters, fitting(columns)));
     let most = list::columns_in(width, short.1);
     match [long, middle].map(|(_, columns)| list::columns_in(width, columns) == most) {
         [true, _] => long,
@@ -59,27 +66,27 @@ fn columns_in(width: u16) -> (u16, &'static [Column]) {
 }
 
 const SHAPE: Shape<QueueRow> = Shape {
-    columns: CURVES[0].1,
+    columns: SPARKLINE_LAYOUTS[0].1,
     nothing: "the centre has no queues yet: `quorumcall apply -f centre.toml` makes them",
     id: |queue| queue.id.clone(),
     words: |queue| {
         let state = queue.open_text();
         format!("{} {} {state} {}", queue.id, queue.name, fixed(state))
     },
-    orders: &[1, 2, 3, 4, LEVEL_NOW, 6, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17],
+    orders: &[1, 2, 3, 4, SERVICE_LEVEL_COLUMN, 6, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17],
     key: |queue, column| match column {
         1 => Key::Text(queue.name.clone()),
         2 => Key::Text(queue.open_text().into()),
-        3 => Key::Number(queue.all_waiting().into()),
+        3 => Key::Number(queue.total_waiting().into()),
         4 => Key::Number(queue.oldest_wait_ms.unwrap_or(0)),
-        LEVEL_NOW => Key::Number(judged(queue).per_mille().unwrap_or(1_001)),
+        SERVICE_LEVEL_COLUMN => Key::Number(judged(queue).per_mille().unwrap_or(1_001)),
         6 => Key::Number(queue.target.percent.into()),
         8 => {
             Key::Number(queue.metrics.today().service_level().negative.per_mille().unwrap_or(1_001))
         }
         9 => Key::Number(queue.metrics.today().asa_ms().scaled(1).unwrap_or(0)),
         10 => Key::Number(queue.metrics.today().abandon_rate().per_mille().unwrap_or(0)),
-        11 => Key::Number(expected(queue).unwrap_or(0)),
+        11 => Key::Number(queue_expected_wait(queue).unwrap_or(0)),
         12 => Key::Number(queue.agents.free.into()),
         13 => Key::Number(queue.agents.busy.into()),
         14 => Key::Number(queue.agents.not_ready.into()),
@@ -113,7 +120,7 @@ pub(super) fn state(queue: &QueueRow, now_ms: u64) -> String {
 
 /// Returns whether any contact is waiting, including stranded ones.
 pub(crate) fn has_waiting(queue: &QueueRow) -> bool {
-    queue.all_waiting() > 0
+    queue.total_waiting() > 0
 }
 
 /// Returns all queues, most troubled first, then by id.
@@ -136,7 +143,7 @@ pub(super) fn hours<'a>(model: &'a Model, board: &Board) -> &'a Hours {
 }
 
 /// Returns the expected wait of a new contact, preferring the queue-length estimator.
-fn expected(queue: &QueueRow) -> Option<u64> {
+fn queue_expected_wait(queue: &QueueRow) -> Option<u64> {
     queue.expected_wait.queue_length_ms.or(queue.expected_wait.head_of_line_ms)
 }
 
@@ -178,25 +185,25 @@ pub(super) fn listing<'a>(
         vec![
             cell(&queue.id),
             cell(&queue.name),
-            toned(state(queue, now_ms), closed),
+            styled_cell(state(queue, now_ms), closed),
             match queue.unserved {
-                0 => cell(queue.all_waiting().to_string()),
+                0 => cell(queue.total_waiting().to_string()),
                 _ => {
                     let symbol = look.symbol(Tone::Critical);
-                    toned(format!("{symbol} {}", queue.all_waiting()), Tone::Critical)
+                    styled_cell(format!("{symbol} {}", queue.total_waiting()), Tone::Critical)
                 }
             },
-            toned(
+            styled_cell(
                 queue.oldest_wait_ms.map(|wait| lasting(model, wait)).unwrap_or_default(),
                 wait_tone(oldest, queue.target.within_ms),
             ),
-            toned(level, tone),
+            styled_cell(level, tone),
             cell(target(queue)),
             cell(curve(look, hours.levels(queue, board.freshness.now_ms, quarters))),
             cell(share(today.service_level().negative)),
             cell(today.asa_ms().scaled(1).map(duration).unwrap_or_default()),
             cell(share(today.abandon_rate())),
-            cell(expected(queue).map(|wait| lasting(model, wait)).unwrap_or_default()),
+            cell(queue_expected_wait(queue).map(|wait| lasting(model, wait)).unwrap_or_default()),
             cell(queue.agents.free.to_string()),
             cell(queue.agents.busy.to_string()),
             cell(queue.agents.not_ready.to_string()),

@@ -1,13 +1,13 @@
 //! Fully loaded lists, which the console filters and sorts locally.
 
 use acd::metrics::Ratio;
-use language::{CollationKey, Language, Sought, fold};
+use language::{CollationKey, Language, SearchTerm, fold};
 use unicode_width::UnicodeWidthStr;
 
 use crate::console::list::{Cell, Column, Listing, Place};
 use crate::console::model::Model;
 use crate::console::views::View;
-use crate::output::{duration, in_steps, percent};
+use crate::output::{duration, percent, round_for_display};
 
 /// A list's columns, for English and for languages with longer words.
 pub(super) type Columns = [&'static [Column]; 2];
@@ -42,7 +42,7 @@ pub(super) fn or_dash(value: Option<u64>, text: &str, width: usize) -> &str {
 /// slow links.
 pub(super) fn lasting(model: &Model, ms: u64) -> String {
     let stays_open = matches!(model.view(), View::Wallboard | View::Wall | View::Timeline);
-    duration(if stays_open { in_steps(ms) } else { ms })
+    duration(if stays_open { round_for_display(ms) } else { ms })
 }
 
 /// A sort order not tied to a column: worst first.
@@ -77,7 +77,7 @@ impl<T> Shape<T> {
         place: &Place,
         cells: impl Fn(&'a T) -> Vec<Cell<'a>> + 'a,
     ) -> Listing<'a> {
-        let wanted: Vec<_> = place.filter.split_whitespace().map(Sought::new).collect();
+        let wanted: Vec<_> = place.filter.split_whitespace().map(SearchTerm::new).collect();
         let is_wanted = |item: &'a T| {
             let mut text = (self.words)(item);
             cells(item).iter().for_each(|cell| text.extend(["\n", &*cell.text]));

@@ -5,7 +5,7 @@ use language::tr;
 use super::shape::{Key, MORE, Shape, WORST_FIRST, share};
 use crate::cli::SiteRow;
 use crate::console::board::Board;
-use crate::console::list::{Column, Listing, Place, cell, number, text, toned, wide};
+use crate::console::list::{Column, Listing, Place, cell, number, styled_cell, text, wide};
 use crate::console::model::Model;
 use crate::console::theme::Tone;
 use crate::output::duration;
@@ -71,7 +71,7 @@ pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> 
         let island = model.islands.of(&site.id).filter(|_| !site.serves() && !board.is_past);
         let (tone, word) = match island {
             Some(_) => (Tone::Warning, tr!("island")),
-            None => (tone(site), site.state_word()),
+            None => (tone(site), site.short_state()),
         };
         let state = format!("{} {word}", model.look.symbol(tone));
         let state = match site.returns_ms.filter(|_| !site.silent) {
@@ -83,9 +83,9 @@ pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> 
         vec![
             cell(&site.id),
             cell(&site.name),
-            toned(state, tone),
-            toned(tr!("{some} of {all}", some = answer, all), nodes_tone(site)),
-            toned(if leads { tr!("leads") } else { "" }, Tone::Good),
+            styled_cell(state, tone),
+            styled_cell(tr!("{some} of {all}", some = answer, all), nodes_tone(site)),
+            styled_cell(if leads { tr!("leads") } else { "" }, Tone::Good),
             cell(round_trip.map_or(String::new(), super::nodes::round_trip)),
             cell(lag.map_or(String::new(), |lag| lag.to_string())),
             cell(site.agents.to_string()),

@@ -1,7 +1,7 @@
 //! The timeline view: a chart of recent hours, the events up to the selected moment, and the
 //! wallboard at that moment.
 
-use language::{CollationKey, Sought, fold, received, tr};
+use language::{CollationKey, SearchTerm, fold, received, tr};
 use proto::api::v1::get_curve_response::Point;
 use ratatui::layout::Rect;
 
@@ -10,38 +10,38 @@ use super::shape::NO_MATCH;
 use super::wallboard;
 use crate::console::canvas::Canvas;
 use crate::console::graph::curve;
-use crate::console::list::{self, Column, Listing, Place, cell, text, toned, wide};
+use crate::console::list::{self, Column, Listing, Place, cell, styled_cell, text, wide};
 use crate::console::model::Model;
 use crate::console::past_event::PastEvent;
 use crate::console::theme::Tone;
-use crate::console::timeline::{HAPPENED_MAX, Window};
+use crate::console::timeline::{LISTED_EVENTS_MAX, Window};
 use crate::console::views::View;
 use crate::output::{duration, time};
 
 /// Width of the series labels.
-const NAMES: u16 = 9;
+const LABEL_WIDTH: u16 = 9;
 /// Below this height the chart has a single series and the wallboard is omitted.
-const HEIGHT_ROOMY: u16 = 14;
+const FULL_HEIGHT_MIN: u16 = 14;
 
 const COLUMNS: &[Column] =
     &[text("DAY", 10, 3), text("TIME", 11, 0), text("WHO", 12, 2), wide("WHAT HAPPENED", 20, 0)];
 /// The sortable columns. The default order is by time.
-const WHO: usize = 2;
-const WHAT: usize = 3;
+const WHO_COLUMN: usize = 2;
+const WHAT_COLUMN: usize = 3;
 
 pub(super) fn listing<'a>(model: &'a Model, place: &Place) -> Listing<'a> {
     let timeline = &model.timeline;
-    let wanted: Vec<_> = place.filter.split_whitespace().map(Sought::new).collect();
+    let wanted: Vec<_> = place.filter.split_whitespace().map(SearchTerm::new).collect();
     let matches = |event: &&PastEvent| {
         let PastEvent { at_ms, who, what, .. } = event;
         let text = fold(&format!("{} {who} {what}", time(*at_ms)));
         wanted.iter().all(|word| word.is_in(&text))
     };
-    let shown = timeline.happened.iter().filter(matches).take(HAPPENED_MAX);
+    let shown = timeline.happened.iter().filter(matches).take(LISTED_EVENTS_MAX);
     let mut events: Vec<_> = shown.collect();
     match place.order {
-        WHO => events.sort_by_cached_key(|event| CollationKey::new(&event.who)),
-        WHAT => events.sort_by_cached_key(|event| CollationKey::new(&event.what)),
+        WHO_COLUMN => events.sort_by_cached_key(|event| CollationKey::new(&event.who)),
+        WHAT_COLUMN => events.sort_by_cached_key(|event| CollationKey::new(&event.what)),
         _ => {}
     }
     if place.descending {
@@ -54,8 +54,8 @@ pub(super) fn listing<'a>(model: &'a Model, place: &Place) -> Listing<'a> {
         total: events.len(),
         row: Box::new(move |at| {
             let PastEvent { at_ms, who, what, tone, .. } = events[at];
-            let (day, clock) = day_and_clock(*at_ms);
-            vec![cell(day), cell(clock), cell(who), toned(what, *tone)]
+            let (day, clock) = date_and_time(*at_ms);
+            vec![cell(day), cell(clock), cell(who), styled_cell(what, *tone)]
         }),
         nothing: match (timeline.is_told(), &timeline.failure) {
             (true, None) if !timeline.is_whole() => "reading …",
@@ -65,11 +65,11 @@ pub(super) fn listing<'a>(model: &'a Model, place: &Place) -> Listing<'a> {
             (false, None) => "reading …",
         },
         order: (place.order, place.descending),
-        orders: &[WHO, WHAT],
+        orders: &[WHO_COLUMN, WHAT_COLUMN],
     }
 }
 
-fn day_and_clock(at_ms: u64) -> (String, String) {
+fn date_and_time(at_ms: u64) -> (String, String) {
     let text = time(at_ms);
     match text.split_once(' ') {
         Some((day, clock)) => (day.to_owned(), clock.to_owned()),
@@ -99,7 +99,7 @@ fn find<'a>(model: &'a Model, id: &str) -> Option<&'a PastEvent> {
 
 /// Returns the chart width in cells.
 pub(crate) fn cells(size: (u16, u16)) -> u32 {
-    size.0.saturating_sub(NAMES + 1).max(1).into()
+    size.0.saturating_sub(LABEL_WIDTH + 1).max(1).into()
 }
 
 /// The areas of the chart, event list and wallboard. The wallboard's is empty if there is no room.
@@ -110,7 +110,7 @@ struct Areas {
 }
 
 fn areas(area: Rect) -> Areas {
-    let is_roomy = area.height >= HEIGHT_ROOMY;
+    let is_roomy = area.height >= FULL_HEIGHT_MIN;
     let lines = if is_roomy { 4 } else { 2 };
     let left = area.height.saturating_sub(lines);
     let events = if is_roomy { (left / 3).clamp(5, 12) } else { left };
@@ -131,7 +131,7 @@ pub(super) fn list_area(size: (u16, u16)) -> Rect {
 pub(crate) fn cell_at(size: (u16, u16), x: u16, y: u16) -> Option<u16> {
     let Areas { curve, .. } = areas(body(size));
     let is_there = (curve.y..curve.y + curve.height).contains(&y);
-    x.checked_sub(curve.x + NAMES).filter(|cell| is_there && u32::from(*cell) < cells(size))
+    x.checked_sub(curve.x + LABEL_WIDTH).filter(|cell| is_there && u32::from(*cell) < cells(size))
 }
 
 // -- Drawing ----------------------------------------------------------------------------------------
@@ -139,7 +139,7 @@ pub(crate) fn cell_at(size: (u16, u16), x: u16, y: u16) -> Option<u16> {
 /// Returns the short and long forms of the warning that the screen shows the past.
 pub(super) fn banner(model: &Model, now_ms: u64) -> Option<(String, String)> {
     let at_ms = model.timeline.window().filter(|_| *model.view() == View::Timeline)?.at_ms;
-    let (_, clock) = day_and_clock(at_ms);
+    let (_, clock) = date_and_time(at_ms);
     let ago = duration(now_ms.saturating_sub(at_ms) / 1_000 * 1_000);
     let more = tr!("THE PAST: {time}, {ago} ago · n: back to now", time = time(at_ms), ago);
     Some((tr!("PAST {clock}, n: now", clock), more))
@@ -149,7 +149,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, listing: &Listing<'_>
     let Areas { curve, happened, screen } = areas(canvas.area);
     let timeline = &model.timeline;
     if let Some(window) = timeline.window() {
-        draw_curve(&mut canvas.part(curve), window, &timeline.points);
+        draw_chart(&mut canvas.part(curve), window, &timeline.points);
     }
     list::draw(&mut canvas.part(happened), listing, place);
     let mut canvas = canvas.part(screen);
@@ -170,7 +170,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, listing: &Listing<'_>
 
 /// Draws the service level, waiting contacts and site availability, with a marker at the selected
 /// moment.
-fn draw_curve(canvas: &mut Canvas<'_>, window: &Window, points: &[Point]) {
+fn draw_chart(canvas: &mut Canvas<'_>, window: &Window, points: &[Point]) {
     let Rect { width, height, .. } = canvas.area;
     let cells = usize::try_from(window.cells).unwrap_or(0);
     let most = points.iter().map(|point| point.waiting).max().unwrap_or(0).max(1);
@@ -188,17 +188,17 @@ fn draw_curve(canvas: &mut Canvas<'_>, window: &Window, points: &[Point]) {
     };
     let level = line(&|point| (point.answered_in_target * 1_000).checked_div(point.offered));
     let last = height.saturating_sub(1);
-    canvas.text(0, 0, NAMES, tr!("level"), Tone::Dim);
-    canvas.text(NAMES, 0, width, &curve(canvas.look, level), Tone::Good);
+    canvas.text(0, 0, LABEL_WIDTH, tr!("level"), Tone::Dim);
+    canvas.text(LABEL_WIDTH, 0, width, &curve(canvas.look, level), Tone::Good);
     if last > 1 {
         let waiting = line(&|point| Some(point.waiting * 1_000 / most));
-        canvas.text(0, 1, NAMES, tr!("waiting"), Tone::Dim);
-        canvas.text(NAMES, 1, width, &curve(canvas.look, waiting), Tone::Plain);
-        canvas.text(0, 2, NAMES, tr!("cities"), Tone::Dim);
+        canvas.text(0, 1, LABEL_WIDTH, tr!("waiting"), Tone::Dim);
+        canvas.text(LABEL_WIDTH, 1, width, &curve(canvas.look, waiting), Tone::Plain);
+        canvas.text(0, 2, LABEL_WIDTH, tr!("cities"), Tone::Dim);
         let symbols = canvas.look.symbols();
         let missing =
             line(&|point| Some(u64::from(point.sites.saturating_sub(point.sites_in_service))));
-        for (x, missing) in (NAMES..).zip(missing) {
+        for (x, missing) in (LABEL_WIDTH..).zip(missing) {
             match missing {
                 Some(0) => _ = canvas.text(x, 2, 1, symbols.line, Tone::Dim),
                 Some(_) => _ = canvas.text(x, 2, 1, symbols.warning, Tone::Warning),
@@ -206,8 +206,8 @@ fn draw_curve(canvas: &mut Canvas<'_>, window: &Window, points: &[Point]) {
             }
         }
     }
-    let (_, clock) = day_and_clock(window.at_ms);
-    let at = NAMES + window.cell(window.at_ms);
+    let (_, clock) = date_and_time(window.at_ms);
+    let at = LABEL_WIDTH + window.cell(window.at_ms);
     let marked = format!("{} {clock}", canvas.look.symbols().rises);
     let length = marked.chars().count() as u16;
     match at + length <= width {

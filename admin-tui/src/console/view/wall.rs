@@ -21,53 +21,53 @@ use crate::console::canvas::Canvas;
 use crate::console::digits::{Size, digits};
 use crate::console::figures::{Figure, level_tone, wait_tone};
 use crate::console::graph::{chart, curve};
-use crate::console::hours::QUARTERS;
+use crate::console::hours::INTERVAL_COUNT;
 use crate::console::model::Model;
 use crate::console::theme::Tone;
 use crate::output::duration;
 
 /// Minimum width and height for large KPIs.
-const ROOMY: (u16, u16) = (100, 30);
+const LARGE_KPI_SIZE_MIN: (u16, u16) = (100, 30);
 /// Minimum width for showing KPIs.
-const WIDTH_WITH_FIGURES: u16 = 72;
+const KPI_WIDTH_MIN: u16 = 72;
 /// The KPIs drawn large: service level, waiting contacts and occupancy.
-const LARGE: [usize; 3] = [0, 2, 4];
+const LARGE_KPIS: [usize; 3] = [0, 2, 4];
 /// Cells reserved for a site's state after its id.
 const STATE: usize = 14;
 /// Minimum width and height of a queue tile.
-const TILE: (u16, u16) = (26, 6);
+const TILE_SIZE_MIN: (u16, u16) = (26, 6);
 /// Minimum width and height of a queue tile with large digits.
-const TILE_ROOMY: (u16, u16) = (50, 14);
+const LARGE_TILE_SIZE_MIN: (u16, u16) = (50, 14);
 /// Width of a single-line queue entry.
-const ROW: u16 = 38;
+const ROW_WIDTH: u16 = 38;
 /// Minimum height for a multi-line chart, and its maximum height.
-const CURVE_MIN: u16 = 4;
-const CURVE_MAX: u16 = 20;
+const CHART_HEIGHT_MIN: u16 = 4;
+const CHART_HEIGHT_MAX: u16 = 20;
 const QUARTER_MS: u64 = acd::limits::INTERVAL.0;
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
     let area = canvas.area;
-    let is_roomy = area.width >= ROOMY.0 && area.height >= ROOMY.1;
+    let is_roomy = area.width >= LARGE_KPI_SIZE_MIN.0 && area.height >= LARGE_KPI_SIZE_MIN.1;
     let below = |y: u16| Rect { y: area.y + y, height: area.height.saturating_sub(y), ..area };
-    let alarms: u16 = if area.height >= ROOMY.1 { 3 } else { 2 };
+    let alarms: u16 = if area.height >= LARGE_KPI_SIZE_MIN.1 { 3 } else { 2 };
     wallboard::draw_alarms(canvas, model, board, 0, alarms.into());
     let mut y = alarms;
-    if area.width >= WIDTH_WITH_FIGURES {
-        let figures = wallboard::figures_of(model, board);
+    if area.width >= KPI_WIDTH_MIN {
+        let figures = wallboard::kpis_of(model, board);
         y += match is_roomy {
-            true => draw_large_figures(&mut canvas.part(below(y)), &figures),
-            false => wallboard::draw_figures(&mut canvas.part(below(y)), model, board, &figures),
+            true => draw_large_kpis(&mut canvas.part(below(y)), &figures),
+            false => wallboard::draw_kpis(&mut canvas.part(below(y)), model, board, &figures),
         };
     }
-    y += draw_cities(&mut canvas.part(below(y)), board);
-    y += u16::from(area.height >= TILE.1 * 2);
+    y += draw_sites(&mut canvas.part(below(y)), board);
+    y += u16::from(area.height >= TILE_SIZE_MIN.1 * 2);
     draw_queues(&mut canvas.part(below(y)), model, board);
 }
 
 /// Draws three KPIs large with the others beside them. Returns the number of lines used.
-fn draw_large_figures(canvas: &mut Canvas<'_>, figures: &[Figure]) -> u16 {
+fn draw_large_kpis(canvas: &mut Canvas<'_>, figures: &[Figure]) -> u16 {
     let Rect { x, y, width, .. } = canvas.area;
-    let wide = width / (LARGE.len() as u16 + 1);
+    let wide = width / (LARGE_KPIS.len() as u16 + 1);
     let height = 1 + Size::Small.lines();
     let part = |at: u16, line: u16, height: u16| Rect {
         x: x + at * wide,
@@ -76,16 +76,16 @@ fn draw_large_figures(canvas: &mut Canvas<'_>, figures: &[Figure]) -> u16 {
         height,
     };
     let (large, others): (Vec<_>, Vec<_>) =
-        figures.iter().enumerate().partition(|(at, _)| LARGE.contains(at));
+        figures.iter().enumerate().partition(|(at, _)| LARGE_KPIS.contains(at));
     for (place, (at, figure)) in (0..).zip(large) {
         // All but the waiting count are per-mille ratios.
-        let is_share = at != LARGE[1];
+        let is_share = at != LARGE_KPIS[1];
         let number = figure.value.map(|value| if is_share { value / 10 } else { value });
         let number = Number { name: figure.name, number, unit: if is_share { "%" } else { "" } };
         draw_number(&mut canvas.part(part(place, 0, height)), &number, figure.tone);
     }
     for (line, (_, figure)) in (0..).zip(others) {
-        wallboard::draw_figure(&mut canvas.part(part(LARGE.len() as u16, line, 1)), figure, "");
+        wallboard::draw_kpi(&mut canvas.part(part(LARGE_KPIS.len() as u16, line, 1)), figure, "");
     }
     height + 1
 }
@@ -125,7 +125,7 @@ fn letters(tone: Tone) -> Tone {
 }
 
 /// Draws all sites by id, with status symbols. Returns the number of lines used.
-fn draw_cities(canvas: &mut Canvas<'_>, board: &Board) -> u16 {
+fn draw_sites(canvas: &mut Canvas<'_>, board: &Board) -> u16 {
     let longest = board.sites.iter().map(|site| site.id.width()).max().unwrap_or(0);
     let Rect { x, y, width, .. } = canvas.area;
     let wide = (longest + STATE) as u16;
@@ -133,7 +133,7 @@ fn draw_cities(canvas: &mut Canvas<'_>, board: &Board) -> u16 {
     for (at, site) in (0..).zip(&board.sites) {
         let tone = sites::tone(site);
         let (x, y) = (x + at % across * wide, y + at / across);
-        let state = if tone == Tone::Good { "" } else { site.state_word() };
+        let state = if tone == Tone::Good { "" } else { site.short_state() };
         let words = format!("{} {} {state}", canvas.look.symbol(tone), site.id);
         let area = Rect { x, y, width: wide - 1, height: 1 };
         canvas.part(area).text(0, 0, wide - 1, words.trim_end(), tone);
@@ -146,19 +146,19 @@ fn draw_queues(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
     let Rect { x, y, width, height } = canvas.area;
     let count = board.queues.len() as u16;
     // Use as few rows as possible and balance the queues across them.
-    let down = count.div_ceil((width / TILE.0).max(1)).max(1);
+    let down = count.div_ceil((width / TILE_SIZE_MIN.0).max(1)).max(1);
     let across = count.div_ceil(down).max(1);
     let (wide, tall) = (width / across, height / down);
-    if width >= TILE.0 && tall >= TILE.1 {
+    if width >= TILE_SIZE_MIN.0 && tall >= TILE_SIZE_MIN.1 {
         for (at, queue) in (0..).zip(&board.queues) {
             let (x, y) = (x + at % across * wide, y + at / across * tall);
-            let gap = u16::from(down > 1 && tall > TILE.1);
+            let gap = u16::from(down > 1 && tall > TILE_SIZE_MIN.1);
             let area = Rect { x, y, width: wide - 2, height: tall - gap };
-            draw_queue(&mut canvas.part(area), model, board, queue);
+            draw_queue_tile(&mut canvas.part(area), model, board, queue);
         }
         return;
     }
-    let across = (width / ROW).max(1);
+    let across = (width / ROW_WIDTH).max(1);
     let wide = width / across;
     let all = usize::from(across * height);
     let has_rest = board.queues.len() > all;
@@ -197,7 +197,7 @@ fn draw_row(canvas: &mut Canvas<'_>, model: &Model, queue: &QueueRow) {
     let right = |end: u16| width.saturating_sub(end);
     canvas.text(0, 0, 1, symbol, waits);
     canvas.text(2, 0, right(25), &queue.id, Tone::Title);
-    canvas.text_right(right(23), 0, 5, &queue.all_waiting().to_string(), waits);
+    canvas.text_right(right(23), 0, 5, &queue.total_waiting().to_string(), waits);
     let oldest = queue.oldest_wait_ms.map(|wait| lasting(model, wait)).unwrap_or_default();
     canvas.text_right(right(17), 0, 8, &oldest, Tone::Plain);
     let level = level.map(|level| format!("{} {level} %", canvas.look.symbol(level_tone)));
@@ -205,9 +205,9 @@ fn draw_row(canvas: &mut Canvas<'_>, model: &Model, queue: &QueueRow) {
 }
 
 /// Draws a queue tile with block digits and a chart.
-fn draw_queue(canvas: &mut Canvas<'_>, model: &Model, board: &Board, queue: &QueueRow) {
+fn draw_queue_tile(canvas: &mut Canvas<'_>, model: &Model, board: &Board, queue: &QueueRow) {
     let Rect { x, y, width, height } = canvas.area;
-    let is_roomy = width >= TILE_ROOMY.0 && height >= TILE_ROOMY.1;
+    let is_roomy = width >= LARGE_TILE_SIZE_MIN.0 && height >= LARGE_TILE_SIZE_MIN.1;
     let size = if is_roomy { Size::Large } else { Size::Small };
     let oldest = queue.oldest_wait_ms.map(|wait| lasting(model, wait)).unwrap_or_default();
     let waits = waiting_tone(queue);
@@ -234,7 +234,7 @@ fn draw_queue(canvas: &mut Canvas<'_>, model: &Model, board: &Board, queue: &Que
     );
     let half = width / 2;
     let part = |x: u16, width: u16| Rect { x, y: y + 1, width, height: 1 + size.lines() };
-    let number = Some(u64::from(queue.all_waiting()));
+    let number = Some(u64::from(queue.total_waiting()));
     let waiting = Number { name: fixed("WAITING"), number, unit: "" };
     draw_number(&mut canvas.part(part(x, half - 1)), &waiting, waits);
     let (number, tone) = level(queue);
@@ -242,22 +242,22 @@ fn draw_queue(canvas: &mut Canvas<'_>, model: &Model, board: &Board, queue: &Que
     draw_number(&mut canvas.part(part(x + half, width - half)), &level, tone);
     let above = 2 + size.lines();
     let area = Rect { y: y + above, height: height.saturating_sub(above), ..canvas.area };
-    draw_curve(&mut canvas.part(area), model, board, queue, letters(tone));
+    draw_chart(&mut canvas.part(area), model, board, queue, letters(tone));
 }
 
 /// Draws the service level of recent hours, with a target line.
-fn draw_curve(canvas: &mut Canvas<'_>, model: &Model, board: &Board, queue: &QueueRow, tone: Tone) {
+fn draw_chart(canvas: &mut Canvas<'_>, model: &Model, board: &Board, queue: &QueueRow, tone: Tone) {
     let Rect { width, height, .. } = canvas.area;
-    let quarters = width.min(QUARTERS);
+    let quarters = width.min(INTERVAL_COUNT);
     let levels = queues::hours(model, board).levels(queue, board.freshness.now_ms, quarters);
-    if height < CURVE_MIN {
+    if height < CHART_HEIGHT_MIN {
         canvas.text(0, 0, width, &curve(canvas.look, levels), tone);
         return;
     }
     let cells = usize::from(width / quarters.max(1));
     let levels: Vec<_> = levels.into_iter().flat_map(|level| repeat_n(level, cells)).collect();
     // Reserve a blank line and the time axis.
-    let lines = (height - 2).min(CURVE_MAX);
+    let lines = (height - 2).min(CHART_HEIGHT_MAX);
     let target = u64::from(queue.target.percent) * 10;
     for (y, line) in (1..).zip(chart(canvas.look, &levels, target, lines.into())) {
         canvas.text(0, y, width, &line, tone);

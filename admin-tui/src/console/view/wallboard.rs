@@ -17,21 +17,21 @@ use super::shape::{more, or_dash};
 use super::{alarms, queues};
 use crate::console::board::Board;
 use crate::console::canvas::Canvas;
-use crate::console::figures::{CITIES, FIGURES, Figure, figures};
+use crate::console::figures::{CITIES, Figure, KPI_COUNT, figures};
 use crate::console::first_step;
 use crate::console::model::Model;
 use crate::console::past_event::PastEvent;
 use crate::console::theme::Tone;
-use crate::console::views::{Spot, View};
+use crate::console::views::{View, WallboardRow};
 
 pub(crate) use panels::{has_agents, has_events};
 
 /// Minimum width and height for lists. Smaller screens show one KPI per line.
 const ROOMY: (u16, u16) = (72, 14);
 /// Minimum height for lists below a timeline, which shows the events itself.
-const HEIGHT_OF_PAST: u16 = 8;
+const TIMELINE_LISTS_HEIGHT_MIN: u16 = 8;
 /// KPIs per row.
-const ACROSS: u16 = 3;
+const KPIS_PER_ROW: u16 = 3;
 /// Minimum KPI width for showing its target.
 const WIDTH_WITH_TARGET: u16 = 54;
 /// Width of an alarm's status symbol.
@@ -41,10 +41,10 @@ const ALARMS_MAX: usize = 3;
 /// Alarm lines on other screens: one alarm and the overflow count.
 const ALARMS_MIN: usize = 2;
 /// Column at which alarms start, after their key hint.
-const ALARMS_AT: u16 = 2;
+const ALARMS_COLUMN: u16 = 2;
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
-    let figures = figures_of(model, board);
+    let figures = kpis_of(model, board);
     if !is_roomy(canvas.area, board) {
         return draw_lines(canvas, model, board, &figures);
     }
@@ -52,11 +52,12 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
     let y = alarm_lines(canvas.area, board);
     canvas.text(0, 0, 1, "7", Tone::Key);
     let Rect { x, y: top, width, height } = canvas.area;
-    let area = Rect { x: x + ALARMS_AT, width: width - ALARMS_AT, height: y, ..canvas.area };
+    let area =
+        Rect { x: x + ALARMS_COLUMN, width: width - ALARMS_COLUMN, height: y, ..canvas.area };
     draw_alarms(&mut canvas.part(area), model, board, 0, y.into());
-    mark_alarm(canvas, model, board);
+    highlight_alarm(canvas, model, board);
     let area = Rect { y: top + y, height: height - y, ..canvas.area };
-    draw_figures(&mut canvas.part(area), model, board, &figures);
+    draw_kpis(&mut canvas.part(area), model, board, &figures);
     panels::draw(canvas, lists, model, board);
     if !board.is_past {
         let Rect { width, height, .. } = canvas.area;
@@ -70,9 +71,9 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
 ///
 /// With stale data the number of sites in service is unknown, except that a leaderless node still
 /// reports the sites it can reach.
-pub(super) fn figures_of(model: &Model, board: &Board) -> [Figure; FIGURES] {
+pub(super) fn kpis_of(model: &Model, board: &Board) -> [Figure; KPI_COUNT] {
     let mut figures = figures(board);
-    if model.lacks_news(board) && board.freshness.hears_a_leader() {
+    if model.is_state_unknown(board) && board.freshness.hears_a_leader() {
         figures[CITIES].forget();
     }
     figures
@@ -84,20 +85,20 @@ fn trend(model: &Model, board: &Board, at: u16, figure: &Figure) -> &'static str
 }
 
 /// Draws the KPIs in a grid. Returns the number of lines used.
-pub(super) fn draw_figures(
+pub(super) fn draw_kpis(
     canvas: &mut Canvas<'_>,
     model: &Model,
     board: &Board,
     figures: &[Figure],
 ) -> u16 {
     let Rect { x, y, width, .. } = canvas.area;
-    let wide = width / ACROSS;
+    let wide = width / KPIS_PER_ROW;
     for (at, figure) in (0..).zip(figures) {
-        let (x, y) = (x + at % ACROSS * wide, y + at / ACROSS);
+        let (x, y) = (x + at % KPIS_PER_ROW * wide, y + at / KPIS_PER_ROW);
         let area = Rect { x, y, width: wide.saturating_sub(1), height: 1 };
-        draw_figure(&mut canvas.part(area), figure, trend(model, board, at, figure));
+        draw_kpi(&mut canvas.part(area), figure, trend(model, board, at, figure));
     }
-    (figures.len() as u16).div_ceil(ACROSS)
+    (figures.len() as u16).div_ceil(KPIS_PER_ROW)
 }
 
 /// Draws alarms and KPIs one per line. Healthy values come last, since the end may be cut off.
@@ -114,20 +115,20 @@ fn draw_lines(canvas: &mut Canvas<'_>, model: &Model, board: &Board, figures: &[
     if !has_alarms {
         draw_alarms(canvas, model, board, y, 1);
     }
-    mark_alarm(canvas, model, board);
+    highlight_alarm(canvas, model, board);
 }
 
 /// Highlights the selected alarm.
-fn mark_alarm(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
+fn highlight_alarm(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
     let chosen = if board.is_past { None } else { chosen(model) };
-    let mut spots = alarm_spots(canvas.area, board).into_iter();
+    let mut spots = alarm_rows(canvas.area, board).into_iter();
     if let Some(y) = spots.position(|spot| Some(spot) == chosen) {
         canvas.paint_row(y as u16, Tone::Selected);
     }
 }
 
 /// Returns the alarm selected on the wallboard, if any.
-pub(crate) fn chosen_alarm(model: &Model) -> Option<String> {
+pub(crate) fn selected_alarm(model: &Model) -> Option<String> {
     let (_, alarm) = chosen(model).filter(|(list, _)| *list == View::Alarms)?;
     Some(alarm).filter(|alarm| !alarm.is_empty())
 }
@@ -135,7 +136,7 @@ pub(crate) fn chosen_alarm(model: &Model) -> Option<String> {
 /// Returns the first-step command and the meaning of the selected alarm, or `None` if no alarm is
 /// selected or this release does not know its kind.
 fn advice(model: &Model) -> Option<(String, &'static str)> {
-    let alarm = chosen_alarm(model)?;
+    let alarm = selected_alarm(model)?;
     let line = first_step::of(model, &alarm)?;
     Some((line.replace(" _", " …"), first_step::meaning(model, &alarm)))
 }
@@ -166,7 +167,7 @@ fn welcome(model: &Model) -> u16 {
 }
 
 fn is_roomy(area: Rect, board: &Board) -> bool {
-    let height = if board.is_past { HEIGHT_OF_PAST } else { ROOMY.1 };
+    let height = if board.is_past { TIMELINE_LISTS_HEIGHT_MIN } else { ROOMY.1 };
     area.width >= ROOMY.0 && area.height >= height
 }
 
@@ -179,7 +180,7 @@ pub(crate) fn has_lists(model: &Model) -> bool {
 /// that nothing below moves.
 fn alarm_lines(area: Rect, board: &Board) -> u16 {
     let lines = match is_roomy(area, board) {
-        false => usize::from(area.height).saturating_sub(FIGURES).max(ALARMS_MIN),
+        false => usize::from(area.height).saturating_sub(KPI_COUNT).max(ALARMS_MIN),
         true if board.is_past => open_alarms(board).len().clamp(1, ALARMS_MAX),
         true if panels::is_tall(area.height) => ALARMS_MAX,
         true => ALARMS_MIN,
@@ -188,23 +189,23 @@ fn alarm_lines(area: Rect, board: &Board) -> u16 {
 }
 
 /// Returns the selectable alarm rows.
-fn alarm_spots(area: Rect, board: &Board) -> Vec<Spot> {
+fn alarm_rows(area: Rect, board: &Board) -> Vec<WallboardRow> {
     let open = open_alarms(board);
-    let shown = shown_of(open.len(), alarm_lines(area, board).into());
+    let shown = visible_alarm_count(open.len(), alarm_lines(area, board).into());
     let rest = (open.len() > shown).then(String::new);
     let ids = open[..shown].iter().map(|alarm| alarm.id.clone());
     ids.chain(rest).map(|id| (View::Alarms, id)).collect()
 }
 
 /// Returns how many alarms fit in `lines`, reserving the last line for an overflow count if needed.
-fn shown_of(alarms: usize, lines: usize) -> usize {
+fn visible_alarm_count(alarms: usize, lines: usize) -> usize {
     if alarms > lines { lines - 1 } else { alarms }
 }
 
 /// Returns the area of the lists, below the alarms, the KPIs and one further line. That line shows
 /// the agent state bars, or is blank if agents have their own list.
 fn lists(area: Rect, model: &Model, board: &Board) -> Rect {
-    let above = alarm_lines(area, board) + (FIGURES as u16).div_ceil(ACROSS) + 1;
+    let above = alarm_lines(area, board) + (KPI_COUNT as u16).div_ceil(KPIS_PER_ROW) + 1;
     let below = if board.is_past { 0 } else { welcome(model) };
     Rect { y: area.y + above, height: area.height.saturating_sub(above + below), ..area }
 }
@@ -213,7 +214,7 @@ fn lists(area: Rect, model: &Model, board: &Board) -> Rect {
 pub(crate) fn list_at(model: &Model, x: u16, y: u16) -> Option<(View, Option<String>)> {
     let (board, area) = (model.board()?, body(model.size));
     let line = usize::from(y.checked_sub(area.y)?);
-    if let Some((list, id)) = alarm_spots(area, board).into_iter().nth(line) {
+    if let Some((list, id)) = alarm_rows(area, board).into_iter().nth(line) {
         return Some((list, Some(id).filter(|id| !id.is_empty())));
     }
     let lists = is_roomy(area, board).then(|| lists(area, model, board))?;
@@ -221,9 +222,9 @@ pub(crate) fn list_at(model: &Model, x: u16, y: u16) -> Option<(View, Option<Str
 }
 
 /// Returns all selectable wallboard rows, list by list.
-pub(crate) fn spots(model: &Model) -> Vec<Spot> {
+pub(crate) fn spots(model: &Model) -> Vec<WallboardRow> {
     let (area, Some(board)) = (body(model.size), model.board()) else { return Vec::new() };
-    let mut spots = alarm_spots(area, board);
+    let mut spots = alarm_rows(area, board);
     match is_roomy(area, board) {
         true => spots.extend(panels::spots(lists(area, model, board), model, board)),
         false => spots.extend(worst(model)),
@@ -232,12 +233,12 @@ pub(crate) fn spots(model: &Model) -> Vec<Spot> {
 }
 
 /// Returns the row of the queue most in need of attention.
-fn worst(model: &Model) -> Option<Spot> {
+fn worst(model: &Model) -> Option<WallboardRow> {
     Some((View::Queues, queues::worst(model, model.board()?)?.id.clone()))
 }
 
 /// Returns the row that Enter opens: the selected row if still visible, otherwise the worst queue.
-pub(crate) fn chosen(model: &Model) -> Option<Spot> {
+pub(crate) fn chosen(model: &Model) -> Option<WallboardRow> {
     let chosen = model.spot.clone().filter(|spot| spots(model).contains(spot));
     chosen.or_else(|| worst(model))
 }
@@ -280,7 +281,7 @@ fn open_alarms(board: &Board) -> Vec<&stored::Alarm> {
 /// Describes manually closed queues and how they treat new contacts. A closure raises no alarm but
 /// should still be visible.
 fn closed(board: &Board) -> String {
-    let closed = board.queues.iter().filter(|queue| queue.shut_until().is_some());
+    let closed = board.queues.iter().filter(|queue| queue.manually_closed_until().is_some());
     let words = closed.map(|queue| {
         let (queue, newcomers) = (&queue.id, queue.newcomers());
         format!("; {}", tr!("{queue} is closed: {newcomers}", queue, newcomers))
@@ -289,17 +290,17 @@ fn closed(board: &Board) -> String {
 }
 
 /// Draws one KPI of the grid, with its status symbol.
-pub(super) fn draw_figure(canvas: &mut Canvas<'_>, figure: &Figure, trend: &'static str) {
-    const VALUE_AT: u16 = 15;
+pub(super) fn draw_kpi(canvas: &mut Canvas<'_>, figure: &Figure, trend: &'static str) {
+    const VALUE_COLUMN: u16 = 15;
     const VALUE_WIDTH: u16 = 8;
     let arrow = arrow(trend, canvas.look.symbols());
     let symbol = canvas.look.symbol(figure.tone);
     canvas.parts(0, 0, &[(symbol, figure.tone), (" ", Tone::Plain), (figure.name, Tone::Plain)]);
     let text = or_dash(figure.value, &figure.text, VALUE_WIDTH.into());
     // A long duration overwrites the end of the label.
-    canvas.text_right(VALUE_AT - more(), 0, VALUE_WIDTH + more(), text, figure.tone);
+    canvas.text_right(VALUE_COLUMN - more(), 0, VALUE_WIDTH + more(), text, figure.tone);
     let target = if canvas.area.width < WIDTH_WITH_TARGET { "" } else { &figure.target };
-    let end = VALUE_AT + VALUE_WIDTH + 1;
+    let end = VALUE_COLUMN + VALUE_WIDTH + 1;
     canvas.parts(end, 0, &[(arrow, Tone::Dim), (" ", Tone::Plain), (target, Tone::Dim)]);
 }
 
@@ -337,15 +338,15 @@ pub(super) fn draw_alarms(
     lines: usize,
 ) -> u16 {
     let open = open_alarms(board);
-    let shown = shown_of(open.len(), lines);
+    let shown = visible_alarm_count(open.len(), lines);
     let tone = |alarm: &stored::Alarm| if alarm.critical { Tone::Critical } else { Tone::Warning };
     for alarm in &open[..shown] {
         let tone = tone(alarm);
         let symbol = canvas.look.symbol(tone);
         let width = canvas.area.width.saturating_sub(SYMBOL);
-        let [who, since, note] = alarms::known_to(model, board, alarm);
+        let [who, since, note] = alarms::acknowledgement_parts(model, board, alarm);
         let room = width.saturating_sub(who.width() as u16);
-        let text = alarms::words_with_time(model, board, alarm, room);
+        let text = alarms::text_with_age(model, board, alarm, room);
         canvas.parts(0, y, &[(symbol, tone), (" ", Tone::Plain)]);
         let end = SYMBOL + canvas.text(SYMBOL, y, room, &text, tone);
         // Show each part only if it fits entirely; the note takes priority over the time.
@@ -368,7 +369,7 @@ pub(super) fn draw_alarms(
                 let words = tr!("there are no alarms without a leader");
                 canvas.text(0, y, canvas.area.width, words, Tone::Warning);
             }
-            _ if model.lacks_news(board) => {
+            _ if model.is_state_unknown(board) => {
                 let words = tr!("what is wrong now is not known");
                 canvas.text(0, y, canvas.area.width, words, Tone::Warning);
             }

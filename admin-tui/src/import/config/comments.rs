@@ -1,7 +1,7 @@
 //! Removes comments from lines.
 
 /// Maximum comment nesting, as in Asterisk.
-const COMMENTS_MAX: i32 = 128;
+const COMMENT_DEPTH_MAX: i32 = 128;
 
 /// Strips `;` line comments and nestable, multi-line `;-- … --;` block comments. `\;` is a literal
 /// semicolon.
@@ -24,7 +24,8 @@ pub(super) fn without_comments(line: &str, open: &mut i32) -> String {
             keep(before);
             keep(";");
             rest = after;
-        } else if after.starts_with("--") && !after.starts_with("---") && *open < COMMENTS_MAX {
+        } else if after.starts_with("--") && !after.starts_with("---") && *open < COMMENT_DEPTH_MAX
+        {
             keep(before);
             is_kept = false;
             *open += 1;

@@ -27,14 +27,15 @@ impl<'a> Condition<'a> {
         if self.takes_templates() {
             return section.is_template || self.value.eq_ignore_ascii_case("include");
         }
-        section
-            .settings()
-            .any(|setting| is_in(self.name, &setting.name) && is_in(self.value, &setting.value))
+        section.settings().any(|setting| {
+            matches_expression(self.name, &setting.name)
+                && matches_expression(self.value, &setting.value)
+        })
     }
 }
 
 /// Returns whether `text` contains `expression`, honouring `^` and `$` anchors.
-fn is_in(expression: &str, text: &str) -> bool {
+fn matches_expression(expression: &str, text: &str) -> bool {
     let (expression, begins) = match expression.strip_prefix('^') {
         Some(rest) => (rest, true),
         None => (expression, false),

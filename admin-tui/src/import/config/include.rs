@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Component, Path, PathBuf};
 
 /// Asterisk's default configuration directory, which absolute includes refer to.
-const USUAL_FOLDER: &str = "/etc/asterisk";
+const DEFAULT_DIR: &str = "/etc/asterisk";
 
 /// Returns the files matching an `#include`, sorted by name, or `None` if the pattern is outside
 /// `folder`.
@@ -12,7 +12,7 @@ pub(super) fn files(folder: &Path, pattern: &str) -> Option<Vec<PathBuf>> {
     let path = Path::new(pattern);
     let path = match path.is_absolute() {
         // `folder` may be a copy of the default directory.
-        true => path.strip_prefix(USUAL_FOLDER).or_else(|_| path.strip_prefix(folder)).ok()?,
+        true => path.strip_prefix(DEFAULT_DIR).or_else(|_| path.strip_prefix(folder)).ok()?,
         false => path,
     };
     let mut found = vec![folder.to_owned()];
@@ -23,7 +23,7 @@ pub(super) fn files(folder: &Path, pattern: &str) -> Option<Vec<PathBuf>> {
             _ => return None,
         };
         found = match name.contains(['*', '?']) {
-            true => found.iter().flat_map(|folder| fitting(folder, name)).collect(),
+            true => found.iter().flat_map(|folder| glob_entries(folder, name)).collect(),
             false => found.iter().map(|folder| folder.join(name)).collect(),
         };
     }
@@ -33,7 +33,7 @@ pub(super) fn files(folder: &Path, pattern: &str) -> Option<Vec<PathBuf>> {
 }
 
 /// Returns the directory entries matching a `*` and `?` glob, sorted.
-fn fitting(folder: &Path, pattern: &str) -> Vec<PathBuf> {
+fn glob_entries(folder: &Path, pattern: &str) -> Vec<PathBuf> {
     // A missing directory has no matches.
     let entries = fs::read_dir(folder).into_iter().flatten().flatten();
     let mut names: Vec<_> = entries

@@ -21,7 +21,7 @@ const DEPTH_MAX: usize = 10;
 /// Maximum number of sections and settings. Inheritance can double the count with each line.
 const SETTINGS_MAX: usize = 2_000_000;
 /// Maximum number of ignored lines reported individually.
-pub(super) const PASSED_OVER_MAX: usize = 100;
+pub(super) const IGNORED_LINES_MAX: usize = 100;
 /// Asterisk's maximum line length in bytes.
 const LINE_BYTES_MAX: usize = 8_190;
 
@@ -70,7 +70,7 @@ impl<'a> Reader<'a> {
                 let note = format!("{name} is not UTF-8: letters that are � here were lost");
                 self.config.passed_over.push(note);
             }
-            self.lines(&name.into(), &text, &mut section)?;
+            self.parse_lines(&name.into(), &text, &mut section)?;
         }
         self.depth -= 1;
         Ok(())
@@ -97,7 +97,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Parses a file. `section` is the section that receives settings.
-    fn lines(
+    fn parse_lines(
         &mut self,
         file: &Rc<str>,
         text: &str,
@@ -107,7 +107,7 @@ impl<'a> Reader<'a> {
         for (line, number) in text.split('\n').zip(1..) {
             let place = Place { file: Rc::clone(file), line: number };
             if line.len() > LINE_BYTES_MAX {
-                self.pass_over(&place, "longer than Asterisk reads");
+                self.record_ignored(&place, "longer than Asterisk reads");
                 continue;
             }
             let line = without_comments(line, &mut comments);
@@ -149,7 +149,7 @@ impl<'a> Reader<'a> {
                 let inherited = &self.config.sections[base].settings;
                 settings.extend_from_slice(inherited);
                 let more = inherited.len();
-                self.grow(more, place)?;
+                self.count_settings(more, place)?;
             } else {
                 return refused(
                     place,
@@ -157,7 +157,7 @@ impl<'a> Reader<'a> {
                 );
             }
         }
-        self.grow(1, place)?;
+        self.count_settings(1, place)?;
         Ok(match continued {
             Some(at) => {
                 let section = &mut self.config.sections[at];
@@ -206,12 +206,12 @@ impl<'a> Reader<'a> {
         let argument = unquoted(strip(argument));
         match &*word.to_ascii_lowercase() {
             "include" | "tryinclude" if argument.is_empty() => {
-                self.pass_over(place, "it includes nothing");
+                self.record_ignored(place, "it includes nothing");
             }
             word @ ("include" | "tryinclude") => {
                 let Some(paths) = include::files(self.folder, argument) else {
                     let why = format!("{argument} is outside of the folder, and was not read");
-                    self.pass_over(place, &why);
+                    self.record_ignored(place, &why);
                     return Ok(());
                 };
                 if !paths.is_empty() {
@@ -224,12 +224,12 @@ impl<'a> Reader<'a> {
                 }
             }
             "exec" => {
-                self.pass_over(
+                self.record_ignored(
                     place,
                     &format!("`{argument}` was not run: what it prints is missing"),
                 );
             }
-            _ => self.pass_over(place, &format!("#{word} is not known")),
+            _ => self.record_ignored(place, &format!("#{word} is not known")),
         }
         Ok(())
     }
@@ -250,7 +250,7 @@ impl<'a> Reader<'a> {
             None => (line, 0),
         };
         let Some(equals) = line[first..].find('=').map(|at| first + at) else {
-            self.pass_over(place, "there is no = in it");
+            self.record_ignored(place, "there is no = in it");
             return Ok(());
         };
         let (name, value) = (&line[..equals], &line[equals + 1..]);
@@ -261,22 +261,22 @@ impl<'a> Reader<'a> {
                 if let Some(last) = settings.iter_mut().rfind(|setting| setting.name == name) {
                     let value = strip(&format!("{}{value}", last.value)).to_owned();
                     *last = Rc::new(Setting { name: name.into(), value });
-                    return self.grow(1, place);
+                    return self.count_settings(1, place);
                 }
                 (name, value)
             }
             None => (strip(name), value.strip_prefix('>').unwrap_or(value)),
         };
         if name.is_empty() {
-            self.pass_over(place, "there is no name in it");
+            self.record_ignored(place, "there is no name in it");
             return Ok(());
         }
         settings.push(Rc::new(Setting { name: name.into(), value: strip(value).into() }));
-        self.grow(1, place)
+        self.count_settings(1, place)
     }
 
     /// Counts `more` settings against the limit.
-    fn grow(&mut self, more: usize, place: &Place) -> Result<(), ConfigError> {
+    fn count_settings(&mut self, more: usize, place: &Place) -> Result<(), ConfigError> {
         self.settings += more;
         match self.settings > SETTINGS_MAX {
             true => refused(place, tr!("there are more than {max} settings", max = SETTINGS_MAX)),
@@ -284,11 +284,11 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn pass_over(&mut self, place: &Place, why: &str) {
+    fn record_ignored(&mut self, place: &Place, why: &str) {
         let passed_over = &mut self.config.passed_over;
         match passed_over.len() {
-            PASSED_OVER_MAX => passed_over.push("more lines were passed over".into()),
-            more if more > PASSED_OVER_MAX => {}
+            IGNORED_LINES_MAX => passed_over.push("more lines were passed over".into()),
+            more if more > IGNORED_LINES_MAX => {}
             _ => passed_over.push(format!("{place}: {why}")),
         }
     }

@@ -1,5 +1,5 @@
 use super::include::fits;
-use super::reader::PASSED_OVER_MAX;
+use super::reader::IGNORED_LINES_MAX;
 use super::*;
 use crate::import::tests::folder;
 
@@ -92,7 +92,10 @@ fn ignored_lines_are_reported() {
         "a.conf line 8: longer than Asterisk reads",
     ];
     assert_eq!(notes, expected);
-    assert_eq!(passed_over(&format!("[s]\n{}", "junk\n".repeat(1_000))).len(), PASSED_OVER_MAX + 1);
+    assert_eq!(
+        passed_over(&format!("[s]\n{}", "junk\n".repeat(1_000))).len(),
+        IGNORED_LINES_MAX + 1
+    );
 }
 
 #[test]

@@ -7,7 +7,7 @@ use acd::scope::Scope;
 use acd::time::Millis;
 
 use super::*;
-use crate::reconcile::send::REPEATS_MAX;
+use crate::reconcile::send::RETRIES_MAX;
 
 /// An operator who confirms a plan while another operator issues a command.
 struct Late<'a> {
@@ -174,5 +174,5 @@ fn repeatedly_stale_change_is_abandoned() {
     node.inside().fault = Fault::Overtakes;
     let refused = apply_file(&node, TWO_QUEUES, &[]);
     assert_eq!(refused.error(), "E-STALE-PLAN");
-    assert_eq!(node.inside().commands.len(), 1 + REPEATS_MAX);
+    assert_eq!(node.inside().commands.len(), 1 + RETRIES_MAX);
 }

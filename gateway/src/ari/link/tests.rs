@@ -128,10 +128,10 @@ async fn silent_asterisk_triggers_reconnect() {
 async fn unanswered_list_request_drops_connection() {
     let hangs = |socket: Socket| answer(socket, |path| path != "channels");
     let mut link = Link::open_with(asterisk(hangs).await, Patience { answer: SOON, ..PATIENT });
-    link.ask_after_all(channels());
+    link.request_after_pending(channels());
     // Requests made before the connection opened are discarded.
     assert!(matches!(link.next().await, Heard::Open));
-    link.ask_after_all(channels());
+    link.request_after_pending(channels());
     let Heard::Lost { why, .. } = link.next().await else { panic!("it does not answer") };
     assert!(why.starts_with("it has not answered"), "{why}");
 }
@@ -168,7 +168,7 @@ async fn list_of_40_000_channels_is_read() {
     };
     let mut link = Link::open_with(asterisk(lists).await, PATIENT);
     assert!(matches!(link.next().await, Heard::Open));
-    let asked = link.ask_after_all(channels());
+    let asked = link.request_after_pending(channels());
     match link.next().await {
         Heard::Answered { number, body, .. } => assert_eq!((number, body.len()), (asked, BYTES)),
         Heard::Lost { why, .. } => panic!("{why}"),

@@ -100,6 +100,6 @@ fn undialled_phone_is_not_blamed_on_agent() {
     story.wants();
     come_back(&mut story.call, &[(CALLER, "Up"), ("qc-7", "Down")], Vec::new());
     assert_eq!(story.wants().last().map(String::as_str), Some("wake silent"));
-    story.call.handle_alarm(Alarm::Silent(7));
+    story.call.on_timer(Alarm::Silent(7));
     assert_eq!(story.wants(), ["DELETE qc-7", "tell BRIDGE_FAILURE_NO_LINE"]);
 }

@@ -15,7 +15,7 @@ fn callback_dials_customer_after_agent_answers() {
     story.accepts(7);
     // Another connector may own the callback by now.
     assert_eq!(story.wants()[4..], ["lookupnumber(7)"]);
-    story.call.found_number(7, None);
+    story.call.on_callback_number(7, None);
     assert_eq!(story.wants(), ["POST create", "POST play"]);
     story.call.started("qc-7-customer");
     story.call.changed("qc-7-customer", true);
@@ -33,7 +33,7 @@ fn callback_dials_number_from_cluster() {
         story.call.changed("qc-7", true);
         story.accepts(7);
         story.wants();
-        story.call.found_number(7, known.map(str::to_owned));
+        story.call.on_callback_number(7, known.map(str::to_owned));
         let endpoint = format!("PJSIP/{}@trunk", known.unwrap_or("+380441234567"));
         let rings = |act: &Act| matches!(act, Act::Ask(request, Asked::Customer) if request.encode(0).contains(&endpoint));
         let acts = story.call.acts();
@@ -51,7 +51,7 @@ fn anonymous_caller_is_called_back_at_crm_number() {
         assert_eq!(arrival.number, "anonymous", "agents are shown no number to call");
         let mut story = Story { call: Call::arrives(shared(), CALLER, &caller, arrival) };
         assert!(!story.call.offers_callback());
-        story.call.learn_number(Some("+380447654321".into()));
+        story.call.set_callback_number(Some("+380447654321".into()));
         assert!(story.call.offers_callback());
     }
 }
@@ -61,15 +61,15 @@ impl Story {
     /// phone rings.
     pub(super) fn calls_back(&mut self) {
         self.happens(Happened::BecameCallback(event::BecameCallback::default()));
-        assert!(self.call.is_to_be_called());
+        assert!(self.call.is_awaiting_callback());
         self.ring(7, "anna", true);
         self.call.started("qc-7");
         self.call.changed("qc-7", true);
         self.accepts(7);
-        self.call.found_number(7, None);
+        self.call.on_callback_number(7, None);
         self.call.started("qc-7-customer");
         self.wants();
-        assert!(!self.call.is_to_be_called());
+        assert!(!self.call.is_awaiting_callback());
     }
 
     /// Has the called-back customer answer and talk to the agent.
@@ -89,9 +89,9 @@ fn calling_back() -> Story {
 
 #[test]
 fn calls_back_by_reports_active_callback_offer() {
-    assert_eq!(calling_back().call.calls_back_by(), Some(7));
-    assert_eq!(Story::talking().call.calls_back_by(), None);
-    assert_eq!(Call::absent(shared(), CALLER).calls_back_by(), None, "it waits");
+    assert_eq!(calling_back().call.callback_token(), Some(7));
+    assert_eq!(Story::talking().call.callback_token(), None);
+    assert_eq!(Call::absent(shared(), CALLER).callback_token(), None, "it waits");
 }
 
 #[test]
@@ -102,14 +102,14 @@ fn unconfirmed_callback_is_dropped_without_dialling() {
     story.call.changed("qc-7", true);
     story.accepts(7);
     assert_eq!(story.wants().last().map(String::as_str), Some("lookupnumber(7)"));
-    story.call.not_to_be_called(7);
+    story.call.drop_callback(7);
     assert_eq!(story.wants(), ["DELETE qc-7", "tell BRIDGE_FAILURE_NO_LINE"]);
     let why = stored::BridgeFailure::NoLine.into();
     let failed =
         stored::contact_command::BridgeFailedBecause { contact: CALLER.into(), token: 7, why };
-    story.call.handle_answer(Command::BridgeFailedBecause(failed.clone()), Err(away()));
+    story.call.on_command_result(Command::BridgeFailedBecause(failed.clone()), Err(away()));
     assert_eq!(story.wants(), ["tell BRIDGE_FAILURE_NO_LINE"]);
-    story.call.handle_answer(Command::BridgeFailedBecause(failed), Ok(done()));
+    story.call.on_command_result(Command::BridgeFailedBecause(failed), Ok(done()));
     assert_eq!(story.wants(), ["claim"]);
     story.call.judge(Verdict::NotYours);
     assert_eq!(story.wants(), ["forget"]);
@@ -133,7 +133,7 @@ fn customer_reached_during_outage_is_not_called_again() {
     story.call.gone("qc-7-customer", 16);
     assert_eq!(story.wants().last().map(String::as_str), Some("tell hang-up"));
     let hang_up = stored::contact_command::HangUp { contact: CALLER.into() };
-    story.call.handle_answer(Command::HangUp(hang_up), Ok(done()));
+    story.call.on_command_result(Command::HangUp(hang_up), Ok(done()));
     assert_eq!(story.wants(), ["forget"]);
     // The two hung up before the cluster returned.
     let mut story = talking();
@@ -153,7 +153,7 @@ fn missed_callback_offer_does_not_count_as_attempt() {
     let mut story = Story { call: Call::absent(shared(), CALLER) };
     story.call.judge(Verdict::WithAgent(acd::ids::OfferToken(7)));
     assert_eq!(story.wants(), ["wake unheard"]);
-    story.call.handle_alarm(Alarm::Unheard(7));
+    story.call.on_timer(Alarm::Unheard(7));
     assert_eq!(story.wants(), ["tell BRIDGE_FAILURE_NO_LINE"]);
 }
 
@@ -181,7 +181,7 @@ fn customer_who_answers_too_late_is_released() {
     story.happens(Happened::OfferEnded(OfferEnded { token: 7, ..OfferEnded::default() }));
     story.happens(Happened::ScheduledUntilMs(60_000));
     assert_eq!(story.wants().last().map(String::as_str), Some("POST continue"));
-    assert!(story.call.is_to_be_called());
+    assert!(story.call.is_awaiting_callback());
 }
 
 #[test]
@@ -192,7 +192,7 @@ fn callback_is_cancelled_when_agent_is_gone() {
     assert_eq!(story.wants(), ["DELETE qc-7-customer", "DELETE qc-7", counts]);
     // A channel lost while Asterisk was unreachable does not count as a failed attempt.
     let mut story = calling_back();
-    story.call.gone("qc-7-customer", MISSED);
+    story.call.gone("qc-7-customer", CAUSE_UNOBSERVED);
     assert_eq!(story.wants(), ["DELETE qc-7", "tell BRIDGE_FAILURE_NO_LINE"]);
 }
 
@@ -204,7 +204,7 @@ fn caller_can_request_callback_while_agent_phone_rings() {
     story.call.key(CALLER, "1", Duration::ZERO);
     assert_eq!(story.wants(), ["tell request-callback"]);
     let request = stored::contact_command::RequestCallback::default();
-    story.call.handle_answer(Command::RequestCallback(request), Err(away()));
+    story.call.on_command_result(Command::RequestCallback(request), Err(away()));
     assert_eq!(story.wants(), ["tell request-callback"], "the cluster has not heard it");
     story.happens(Happened::BecameCallback(event::BecameCallback::default()));
     assert_eq!(story.wants(), ["DELETE qc-7", "DELETE moh", "POST variable", "POST continue"]);
@@ -219,7 +219,7 @@ fn callback_rejected_by_queue_is_not_offered_again() {
     assert!(story.call.offers_callback());
     let no = ClientError::Refused { code: "channel-not-taken".into(), message: String::new() };
     let request = stored::contact_command::RequestCallback::default();
-    story.call.handle_answer(Command::RequestCallback(request), Err(no));
+    story.call.on_command_result(Command::RequestCallback(request), Err(no));
     assert!(!story.call.offers_callback());
     // Another queue may offer callbacks.
     let queue = "sales".to_owned();

@@ -127,6 +127,6 @@ fn call_is_found_by_agent_phone_or_trunk() {
         story.happens(Happened::Held(nothing()));
         assert_eq!(story.call.talks_at(endpoint), Some(("qc-7", true)));
         assert_eq!(story.call.talks_at("borys"), None);
-        assert_eq!(story.call.has_far_phone("qc-7"), site == "kyiv");
+        assert_eq!(story.call.is_remote_phone("qc-7"), site == "kyiv");
     }
 }

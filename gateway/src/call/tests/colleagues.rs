@@ -27,7 +27,7 @@ fn consulted_colleague_takes_transfer_on_same_channel() {
     assert!(wants.contains(&"DELETE qc-7".to_owned()), "{wants:?}");
     assert!(!wants.contains(&"DELETE qc-8".to_owned()), "{wants:?}");
     // The phone will not be rung, so its other channels do not matter.
-    assert!(story.call.has_spare("borys"));
+    assert!(story.call.has_spare_leg("borys"));
     story.ring(9, "borys", true);
     story.happens(Happened::Accepted(event::Accepted { token: 9, agent }));
     let wants = story.wants();
@@ -66,16 +66,16 @@ fn music_continues_after_consultation_until_phone_retrieves() {
     for holds_before in [true, false] {
         let mut story = Story::talking();
         if holds_before {
-            story.call.phone_holds("qc-7", true);
+            story.call.on_phone_hold("qc-7", true);
         }
         asks(&mut story, "question", 8, "borys");
         story.wants();
         // A duplicate event if the hold started earlier.
-        story.call.phone_holds("qc-7", true);
+        story.call.on_phone_hold("qc-7", true);
         story.wants();
         story.call.gone("qc-8", 16);
         assert_eq!(story.wants(), ["work end"], "the music goes on");
-        story.call.phone_holds("qc-7", false);
+        story.call.on_phone_hold("qc-7", false);
         assert!(story.connects());
     }
 }
@@ -94,7 +94,7 @@ fn consulted_colleagues_are_released_when_customer_hangs_up() {
     assert_eq!(wants.iter().filter(|want| *want == "tell hang-up").count(), 2, "{wants:?}");
     // The consultation's hang-up must not end the call while the customer's is still pending.
     let question = stored::contact_command::HangUp { contact: "question".into() };
-    story.call.handle_answer(Command::HangUp(question), Ok(done()));
+    story.call.on_command_result(Command::HangUp(question), Ok(done()));
     assert!(story.wants().is_empty());
 }
 

@@ -30,7 +30,7 @@ fn talk(number: u32) -> String {
 }
 
 fn ends(story: &mut Story, bridge: &str) -> bool {
-    story.call.acts().contains(&Act::Ask(Request::end_bridge(bridge), Asked::Nothing))
+    story.call.acts().contains(&Act::Ask(Request::destroy_bridge(bridge), Asked::Nothing))
 }
 
 #[test]
@@ -67,7 +67,7 @@ fn conference_continues_while_agent_exit_is_unconfirmed() {
     story.call.gone("qc-7", 16);
     assert_eq!(story.wants(), ["work end", "wake parted"]);
     for _ in 0..2 {
-        story.call.handle_alarm(Alarm::Parted);
+        story.call.on_timer(Alarm::Parted);
         assert_eq!(story.wants(), ["wake parted"]);
     }
     // The cluster has given up on the contact.
@@ -77,7 +77,7 @@ fn conference_continues_while_agent_exit_is_unconfirmed() {
     // The colleague hangs up, too.
     story.call.gone("qc-8", 16);
     assert_eq!(story.wants(), ["work end"]);
-    story.call.handle_alarm(Alarm::Parted);
+    story.call.on_timer(Alarm::Parted);
     let wants = story.wants();
     assert!(wants.contains(&"POST continue".to_owned()), "{wants:?}");
     assert_eq!(wants.last().map(String::as_str), Some("tell hang-up"));

@@ -52,7 +52,7 @@ fn talking_customer_is_not_enqueued_again() {
 /// Returns whether the only action is to enqueue the caller as a new contact.
 fn enters_anew(story: &mut Story) -> bool {
     let acts = story.call.acts();
-    matches!(&acts[..], [Act::EnterAnew { line, arrival }] if line == CALLER && arrival.queue == "support")
+    matches!(&acts[..], [Act::Reenqueue { line, arrival }] if line == CALLER && arrival.queue == "support")
 }
 
 #[test]

@@ -21,27 +21,27 @@ fn begin_recording(story: &mut Story) {
 #[test]
 fn recorded_customer_hears_music_during_phone_hold() {
     let mut story = recorded();
-    story.call.phone_holds("qc-7", true);
+    story.call.on_phone_hold("qc-7", true);
     assert_eq!(story.wants(), ["POST moh", "work hold"]);
     story.happens(Happened::Held(nothing()));
     assert!(story.wants().is_empty(), "the customer stays in the bridge, and is recorded");
-    story.call.phone_holds("qc-7", false);
+    story.call.on_phone_hold("qc-7", false);
     assert_eq!(story.wants(), ["DELETE moh", "work something else"]);
 }
 
 #[test]
 fn music_is_stopped_twice_unless_held_again() {
     let mut story = recorded();
-    story.call.phone_holds("qc-7", true);
+    story.call.on_phone_hold("qc-7", true);
     story.wants();
-    story.call.phone_holds("qc-7", false);
+    story.call.on_phone_hold("qc-7", false);
     assert!(story.call.acts().iter().any(|act| matches!(act, Act::Wake(_, Alarm::Music))));
-    story.call.handle_alarm(Alarm::Music);
+    story.call.on_timer(Alarm::Music);
     assert_eq!(story.wants(), ["DELETE moh", "DELETE moh"], "for customer and agent");
 
-    story.call.phone_holds("qc-7", true);
+    story.call.on_phone_hold("qc-7", true);
     story.wants();
-    story.call.handle_alarm(Alarm::Music);
+    story.call.on_timer(Alarm::Music);
     assert_eq!(story.call.acts(), [Act::Ask(Request::stop_music("qc-7"), Asked::Nothing)]);
 }
 
@@ -50,14 +50,14 @@ fn recorded_agent_hears_music_during_customer_hold() {
     let (begins, ends) = (Request::music("qc-7", ""), Request::stop_music("qc-7"));
     let mut story = recorded();
     for (holds, request) in [(true, begins.clone()), (false, ends.clone())] {
-        story.call.phone_holds(CALLER, holds);
-        story.call.phone_holds(CALLER, holds);
+        story.call.on_phone_hold(CALLER, holds);
+        story.call.on_phone_hold(CALLER, holds);
         let mut acts = story.call.acts();
         acts.retain(|act| !matches!(act, Act::Wake(_, Alarm::Music)));
         assert_eq!(acts, [Act::Ask(request, Asked::Nothing)]);
     }
     // The music stops while the agent holds from the desktop, and resumes afterwards.
-    story.call.phone_holds(CALLER, true);
+    story.call.on_phone_hold(CALLER, true);
     story.wants();
     story.happens(Happened::Held(nothing()));
     assert!(story.call.acts().contains(&Act::Ask(ends.clone(), Asked::Nothing)));
@@ -68,14 +68,14 @@ fn recorded_agent_hears_music_during_customer_hold() {
     story.call.answered(Asked::Recording, 201);
     assert!(story.call.acts().contains(&Act::Ask(begins, Asked::Nothing)));
     // The caller connects the agent to the person on whose behalf they called.
-    story.call.caller_is_at("pbx1-9.0");
+    story.call.replace_caller_channel("pbx1-9.0");
     assert!(story.call.acts().contains(&Act::Ask(ends, Asked::Nothing)));
 }
 
 #[test]
 fn hold_before_callback_does_not_carry_over() {
     let mut story = Story::waiting();
-    story.call.phone_holds(CALLER, true);
+    story.call.on_phone_hold(CALLER, true);
     story.calls_back();
     story.reaches_customer();
     begin_recording(&mut story);
@@ -85,19 +85,19 @@ fn hold_before_callback_does_not_carry_over() {
 #[test]
 fn recorded_hold_ended_during_outage_is_detected() {
     let mut story = recorded();
-    story.call.phone_holds("qc-7", true);
+    story.call.on_phone_hold("qc-7", true);
     story.happens(Happened::Held(nothing()));
     story.wants();
     story.call.lost_touch();
     assert!(story.wants().is_empty());
-    story.call.found_phone_hold("qc-7", false);
+    story.call.on_phone_hold_state("qc-7", false);
     assert_eq!(story.wants(), ["DELETE moh", "work something else"]);
 }
 
 #[test]
 fn hold_music_continues_when_recording_starts() {
     let mut story = Story::talking();
-    story.call.phone_holds("qc-7", true);
+    story.call.on_phone_hold("qc-7", true);
     assert_eq!(story.wants(), ["work hold"], "Asterisk plays it");
     begin_recording(&mut story);
     assert_eq!(story.wants(), ["POST moh", "tell set-recording", "beep"]);
@@ -106,7 +106,7 @@ fn hold_music_continues_when_recording_starts() {
 #[test]
 fn transfer_from_recorded_hold_switches_to_queue_music() {
     let mut story = recorded();
-    story.call.phone_holds("qc-7", true);
+    story.call.on_phone_hold("qc-7", true);
     story.wants();
     story.happens(Happened::Transferred(Transferred::default()));
     let ends = "DELETE qc-talk-pbx1-1.0-2";
@@ -116,7 +116,7 @@ fn transfer_from_recorded_hold_switches_to_queue_music() {
 #[test]
 fn barge_replaces_music_during_recorded_hold() {
     let mut story = recorded();
-    story.call.phone_holds("qc-7", true);
+    story.call.on_phone_hold("qc-7", true);
     let phone = Some(stored::Phone { name: "202".into(), site: "lviv".into() });
     let how = stored::Overhearing::Barge.into();
     story.happens(Happened::Overheard(event::Overheard { principal: "boss".into(), phone, how }));
@@ -126,8 +126,8 @@ fn barge_replaces_music_during_recorded_hold() {
     story.wants();
     story.call.changed(boss, true);
     assert_eq!(story.wants(), ["DELETE moh", "POST addChannel"]);
-    story.call.phone_holds("qc-7", false);
-    story.call.phone_holds("qc-7", true);
+    story.call.on_phone_hold("qc-7", false);
+    story.call.on_phone_hold("qc-7", true);
     assert_eq!(story.wants(), ["work something else", "work hold"], "they talk on");
     story.call.gone(boss, 16);
     assert_eq!(

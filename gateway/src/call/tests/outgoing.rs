@@ -23,7 +23,7 @@ fn from_the_desktop() -> Story {
 fn outbound_call_rings_agent_then_customer() {
     let mut story = from_the_desktop();
     // Agents may call short numbers, too.
-    story.call.found_number(7, Some("118".into()));
+    story.call.on_callback_number(7, Some("118".into()));
     assert_eq!(story.wants(), ["POST create", "POST play"]);
     story.call.started("qc-7-customer");
     story.call.changed("qc-7-customer", true);
@@ -41,13 +41,13 @@ fn unreached_customer_is_reported_with_reason() {
         (34, "tell BRIDGE_FAILURE_NO_LINE"),
     ] {
         let mut story = from_the_desktop();
-        story.call.found_number(7, Some("+380441234567".into()));
+        story.call.on_callback_number(7, Some("+380441234567".into()));
         story.wants();
         assert_eq!(failed(&mut story, cause), ["DELETE qc-7", why], "{cause}");
     }
     // The agent hangs up before the customer answers.
     let mut story = from_the_desktop();
-    story.call.found_number(7, Some("+380441234567".into()));
+    story.call.on_callback_number(7, Some("+380441234567".into()));
     story.wants();
     story.call.gone("qc-7", 16);
     assert_eq!(story.wants(), ["DELETE qc-7-customer", "work end"]);
@@ -87,7 +87,7 @@ fn dialling_phone_hears_ringback_and_is_not_rung() {
 #[test]
 fn rejected_dial_gets_busy_and_abandoned_dial_is_not_rung() {
     let mut story = dialled();
-    story.call.not_allowed();
+    story.call.on_outbound_rejected();
     let wants = story.wants();
     assert_eq!(wants, [&format!("DELETE {CALLER}"), "tell hang-up"]);
     let mut story = dialled();

@@ -13,8 +13,8 @@ fn calls_the_bank() -> Story {
     story.call.happened("question", Happened::Enqueued(new));
     let accepted = event::Accepted { token: 8, agent: "anna".into() };
     story.call.happened("question", Happened::Accepted(accepted));
-    assert!(story.call.acts().contains(&Act::LookUpOutsider("question".into())));
-    story.call.found_outsider("question", Some(BANK));
+    assert!(story.call.acts().contains(&Act::LookUpExternalNumber("question".into())));
+    story.call.dial_external_party("question", Some(BANK));
     assert_eq!(story.wants(), ["POST create"]);
     story.call.started("qc-8");
     story.wants();

@@ -80,7 +80,7 @@ fn beeps_wait_for_last_dtmf_tone_to_end() {
     story.call.key("qc-7", "5", Duration::from_millis(250));
     assert_eq!(story.call.acts(), [wake(320, 3)]);
     for (count, wanted) in [(2, &[][..]), (3, &["POST play"]), (3, &[])] {
-        story.call.handle_alarm(Alarm::Beep(count));
+        story.call.on_timer(Alarm::Beep(count));
         assert_eq!(story.wants(), wanted, "after key {count}");
     }
 }

@@ -55,12 +55,12 @@ fn caller_is_recovered_if_agent_hung_up_during_restart() {
     story.call.judge(Verdict::WithAgent(acd::ids::OfferToken(7)));
     // Unless it knows of the conversation, the cluster would look for another agent.
     assert_eq!(story.wants(), ["tell bridged", "lookupalone(7)"]);
-    story.call.found_alone(7, None);
+    story.call.on_agentless_customer(7, None);
     assert_eq!(story.wants(), ["wake unheard"]);
-    story.call.handle_alarm(Alarm::Unheard(7));
+    story.call.on_timer(Alarm::Unheard(7));
     assert_eq!(story.wants(), ["tell bridge-failed"]);
     let failed = stored::contact_command::BridgeFailed { contact: CALLER.into(), token: 7 };
-    story.call.handle_answer(Command::BridgeFailed(failed), Err(refused()));
+    story.call.on_command_result(Command::BridgeFailed(failed), Err(refused()));
     assert_eq!(story.wants(), ["work end"]);
     let end = work::End { contact: CALLER.into(), token: 7 };
     story.call.worked(WorkCommand::End(end), Ok(done()));
@@ -78,7 +78,7 @@ fn held_caller_is_requeued_if_agent_left_during_restart() {
     let mut story = Story { call: Call::found(shared(), &customer, &there).expect("a customer") };
     story.call.judge(Verdict::WithAgent(acd::ids::OfferToken(7)));
     story.wants();
-    story.call.found_alone(7, Some(Target::Queue("sales".into())));
+    story.call.on_agentless_customer(7, Some(Target::Queue("sales".into())));
     let to = Some(Target::Queue("sales".into()));
     let to = Some(stored::TransferTarget { target: to });
     let transfer = work::Transfer { contact: CALLER.into(), token: 7, to };
@@ -89,7 +89,7 @@ fn held_caller_is_requeued_if_agent_left_during_restart() {
     // If the caller hangs up first, there is nothing to requeue.
     story.call.left(CALLER);
     story.wants();
-    story.call.found_alone(7, Some(Target::Queue("sales".into())));
+    story.call.on_agentless_customer(7, Some(Target::Queue("sales".into())));
     assert_eq!(story.wants(), ["tell hang-up"]);
 }
 
@@ -127,11 +127,11 @@ fn phone_rings_when_offer_event_follows_verdict() {
     let mut story = Story::waiting();
     story.call.judge(Verdict::WithAgent(acd::ids::OfferToken(7)));
     story.wants();
-    story.call.found_alone(7, None);
+    story.call.on_agentless_customer(7, None);
     assert_eq!(story.wants(), ["wake unheard"]);
     story.ring(7, "anna", true);
     assert_eq!(story.wants(), ["POST create"]);
-    story.call.handle_alarm(Alarm::Unheard(7));
+    story.call.on_timer(Alarm::Unheard(7));
     assert!(story.wants().is_empty());
 }
 
@@ -148,7 +148,7 @@ fn pending_alone_lookup_keeps_music_and_next_offer() {
     story.happens(Happened::OfferEnded(OfferEnded { token: 7, ..OfferEnded::default() }));
     story.ring(8, "borys", true);
     story.wants();
-    story.call.found_alone(7, None);
+    story.call.on_agentless_customer(7, None);
     assert!(story.wants().is_empty(), "Borys's phone rings on");
 }
 
@@ -252,25 +252,25 @@ fn recorded_hold_ended_during_restart_stops_music() {
         story
     };
     let mut story = found();
-    story.call.found_phone_hold("qc-7", false);
+    story.call.on_phone_hold_state("qc-7", false);
     assert_eq!(story.wants(), ["DELETE moh", "work something else"]);
-    story.call.found_phone_hold(CALLER, false);
+    story.call.on_phone_hold_state(CALLER, false);
     assert_eq!(story.wants(), ["DELETE moh"]);
     // The hold continues, or started during the restart.
     let mut story = found();
-    story.call.found_phone_hold("qc-7", true);
+    story.call.on_phone_hold_state("qc-7", true);
     assert_eq!(story.wants(), ["POST moh", "work hold"]);
     // The phone's event arrives before the response.
     let mut story = found();
-    story.call.phone_holds("qc-7", true);
+    story.call.on_phone_hold("qc-7", true);
     story.wants();
-    story.call.found_phone_hold("qc-7", false);
+    story.call.on_phone_hold_state("qc-7", false);
     assert!(story.wants().is_empty());
     // The desktop's hold arrives before the response.
     let mut story = found();
     story.happens(Happened::Held(nothing()));
     story.wants();
-    story.call.found_phone_hold("qc-7", false);
+    story.call.on_phone_hold_state("qc-7", false);
     assert!(story.wants().is_empty());
 }
 
@@ -325,11 +325,11 @@ fn asking() -> (Channel, Inventory) {
 fn consultation_survives_restart() {
     let (customer, there) = asking();
     let mut story = Story { call: Call::found(shared(), &customer, &there).expect("a customer") };
-    assert!(story.call.owns("qc-8"));
-    assert!(story.call.acts().contains(&Act::OwnContact("question".into())));
+    assert!(story.call.owns_channel("qc-8"));
+    assert!(story.call.acts().contains(&Act::RouteContactEvents("question".into())));
     let with = |token| Verdict::WithAgent(acd::ids::OfferToken(token));
     story.call.judge(with(7));
-    story.call.judge_question("question", with(8));
+    story.call.apply_consult_verdict("question", with(8));
     assert_eq!(story.wants(), ["tell bridged", "tell bridged"], "nobody is moved");
     // When the consultation ends, the agent returns to the customer.
     story.call.happened("question", Happened::Closed(Default::default()));
@@ -343,7 +343,7 @@ fn conferenced_colleague_keeps_customer_if_agent_leaves_after_restart() {
     let mut story = Story { call: Call::found(shared(), &customer, &there).expect("a customer") };
     let with = |token| Verdict::WithAgent(acd::ids::OfferToken(token));
     story.call.judge(with(7));
-    story.call.judge_question("question", with(8));
+    story.call.apply_consult_verdict("question", with(8));
     story.wants();
     story.call.gone("qc-7", 16);
     assert_eq!(story.wants(), ["work end", "wake parted"]);
@@ -397,7 +397,7 @@ fn pending_outbound_call_is_dialled_after_restart() {
         let anna = line("qc-7", state, "quorumcall,agent,to-ann,7,anna", "to-ann");
         let phone = anna.1.clone();
         let there = Inventory { channels: BTreeMap::from([anna]), bridges: Vec::new() };
-        let call = Call::found_caller(shared(), &phone, &there).expect("an agent");
+        let call = Call::recover_with_caller(shared(), &phone, &there).expect("an agent");
         let mut story = Story { call };
         story.wants();
         story.call.judge(Verdict::WithAgent(acd::ids::OfferToken(7)));
@@ -409,7 +409,7 @@ fn pending_outbound_call_is_dialled_after_restart() {
         let accept = work::Accept { contact: "to-ann".into(), token: 7 };
         story.call.worked(WorkCommand::Accept(accept), Ok(done()));
         assert_eq!(story.wants(), ["lookupnumber(7)"]);
-        story.call.found_number(7, Some("+380441234567".into()));
+        story.call.on_callback_number(7, Some("+380441234567".into()));
         let wants = story.wants();
         assert_eq!(wants.last().map(String::as_str), Some("POST play"));
         assert_eq!(wants.contains(&"DELETE qc-7-tone".to_owned()), !picks_up);
@@ -472,7 +472,7 @@ fn phone_retrieves_customer_held_before_restart() {
     };
     let mut story = Story { call: Call::found(shared(), &customer, &there).expect("a customer") };
     story.wants();
-    story.call.phone_holds("qc-7", false);
+    story.call.on_phone_hold("qc-7", false);
     let retrieve = work::Retrieve { contact: CALLER.into(), token: 7 };
     assert_eq!(story.call.acts(), [Act::Work(WorkCommand::Retrieve(retrieve))]);
 }

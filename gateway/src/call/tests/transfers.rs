@@ -6,7 +6,7 @@ use super::*;
 /// Creates a call in which Anna's phone requested a transfer and hung up.
 fn hung_up() -> Story {
     let mut story = Story::talking();
-    story.call.phone_passes_on("qc-7");
+    story.call.on_phone_transfer("qc-7");
     story.call.gone("qc-7", 16);
     let music = ["DELETE qc-talk-pbx1-1.0-2", "POST moh", "wake announce", "wake passedon"];
     assert_eq!(story.wants(), music);
@@ -20,7 +20,7 @@ fn phone_may_hang_up_before_transfer_completes() {
     story.wants();
     story.ring(8, "borys", true);
     assert_eq!(story.wants(), ["POST create"]);
-    story.call.handle_alarm(Alarm::PassedOn(7));
+    story.call.on_timer(Alarm::PassedOn(7));
     assert!(story.wants().is_empty());
 }
 
@@ -32,12 +32,12 @@ const WAITS: [&str; 4] =
 fn failed_transfer_requeues_customer_if_phone_is_gone() {
     // The transfer is rejected, or times out.
     let mut story = hung_up();
-    story.call.tell_phone(false);
+    story.call.notify_transfer_outcome(false);
     assert_eq!(story.wants(), WAITS[3..], "they hear music already");
-    story.call.handle_alarm(Alarm::PassedOn(7));
+    story.call.on_timer(Alarm::PassedOn(7));
     assert!(story.wants().is_empty());
     let mut story = hung_up();
-    story.call.handle_alarm(Alarm::PassedOn(7));
+    story.call.on_timer(Alarm::PassedOn(7));
     assert_eq!(story.wants(), WAITS[3..]);
 }
 
@@ -45,8 +45,8 @@ fn failed_transfer_requeues_customer_if_phone_is_gone() {
 fn hang_up_just_after_rejected_transfer_requeues_customer() {
     let refused = || {
         let mut story = Story::talking();
-        story.call.phone_passes_on("qc-7");
-        story.call.tell_phone(false);
+        story.call.on_phone_transfer("qc-7");
+        story.call.notify_transfer_outcome(false);
         assert_eq!(story.wants(), ["POST transfer_progress", "wake refused"]);
         story
     };
@@ -55,7 +55,7 @@ fn hang_up_just_after_rejected_transfer_requeues_customer() {
     assert_eq!(story.wants(), WAITS);
     // The agent kept talking, so this hang-up ends the conversation.
     let mut story = refused();
-    story.call.handle_alarm(Alarm::Refused(7));
+    story.call.on_timer(Alarm::Refused(7));
     story.call.gone("qc-7", 16);
     assert_eq!(story.wants(), ["work end", "wake parted"]);
 }
@@ -63,15 +63,15 @@ fn hang_up_just_after_rejected_transfer_requeues_customer() {
 #[test]
 fn late_hold_event_keeps_bridge_during_attended_transfer() {
     let mut story = Story::talking();
-    story.call.phone_holds("qc-7", true);
+    story.call.on_phone_hold("qc-7", true);
     // Asterisk retrieves the customer and reports it twice. Half a second later it expects the
     // phone to be in this bridge.
-    story.call.phone_holds("qc-7", false);
-    story.call.phone_holds("qc-7", false);
+    story.call.on_phone_hold("qc-7", false);
+    story.call.on_phone_hold("qc-7", false);
     assert_eq!(story.wants(), ["work hold", "work something else"]);
     story.happens(Happened::Held(nothing()));
     story.happens(Happened::Retrieved(nothing()));
-    story.call.phone_holds("qc-7", false);
+    story.call.on_phone_hold("qc-7", false);
     assert!(story.wants().is_empty());
     // Then the agent uses the desktop.
     story.happens(Happened::Held(nothing()));
@@ -83,7 +83,7 @@ fn desktop_hold_works_regardless_of_earlier_phone_holds() {
     let parts = ["POST removeChannel", "POST moh"];
     // The phone retrieved without a hold, so the cluster's state is unchanged.
     let mut story = Story::talking();
-    story.call.phone_holds("qc-7", false);
+    story.call.on_phone_hold("qc-7", false);
     let retrieve = work::Retrieve { contact: CALLER.into(), token: 7 };
     story.call.worked(WorkCommand::Retrieve(retrieve), Ok(done()));
     story.wants();
@@ -91,7 +91,7 @@ fn desktop_hold_works_regardless_of_earlier_phone_holds() {
     assert_eq!(story.wants(), parts);
     // The phone retrieved while Asterisk was unreachable, and the desktop did so in the cluster.
     let mut story = Story::talking();
-    story.call.phone_holds("qc-7", true);
+    story.call.on_phone_hold("qc-7", true);
     story.happens(Happened::Held(nothing()));
     story.call.lost_touch();
     story.happens(Happened::Retrieved(nothing()));
@@ -102,8 +102,8 @@ fn desktop_hold_works_regardless_of_earlier_phone_holds() {
     // rejection may arrive after the desktop's hold.
     for is_late in [false, true] {
         let mut story = Story::talking();
-        story.call.phone_holds("qc-7", true);
-        story.call.phone_holds("qc-7", false);
+        story.call.on_phone_hold("qc-7", true);
+        story.call.on_phone_hold("qc-7", false);
         story.wants();
         if is_late {
             story.happens(Happened::Held(nothing()));
@@ -121,11 +121,11 @@ fn desktop_hold_works_regardless_of_earlier_phone_holds() {
 fn double_hold_ends_when_phone_retrieves_last() {
     let mut story = Story::talking();
     story.happens(Happened::Held(nothing()));
-    story.call.phone_holds("qc-7", true);
+    story.call.on_phone_hold("qc-7", true);
     story.wants();
     story.happens(Happened::Retrieved(nothing()));
     assert!(story.wants().is_empty(), "the phone has them on hold");
-    story.call.phone_holds("qc-7", false);
+    story.call.on_phone_hold("qc-7", false);
     assert!(story.connects());
 }
 
@@ -133,7 +133,7 @@ fn double_hold_ends_when_phone_retrieves_last() {
 fn conversation_ends_with_agent_channel_unless_transferring() {
     let mut story = Story::talking();
     assert!(story.call.ends_with("qc-7") && !story.call.ends_with(CALLER));
-    story.call.phone_passes_on("qc-7");
+    story.call.on_phone_transfer("qc-7");
     assert!(!story.call.ends_with("qc-7"));
     let mut story = Story::waiting();
     story.ring(7, "anna", true);
@@ -146,9 +146,9 @@ fn calling_phone_is_tracked_until_hang_up() {
     let args = ["call".to_owned(), "support".to_owned()];
     let arrival = Arrival::new(&shared(), &args, &viras).expect("a queue");
     let mut call = Call::arrives(shared(), CALLER, &viras, arrival);
-    assert!(call.is_from("vira") && !call.is_from("anna"));
+    assert!(call.is_from_endpoint("vira") && !call.is_from_endpoint("anna"));
     call.left(CALLER);
-    assert!(!call.is_from("vira"));
+    assert!(!call.is_from_endpoint("vira"));
 }
 
 /// The channel of the person on whose behalf the caller called.
@@ -157,7 +157,7 @@ const OLEH: &str = "pbx1-9.0";
 #[test]
 fn replacement_caller_keeps_queue_position() {
     let mut story = Story::waiting();
-    story.call.caller_is_at(OLEH);
+    story.call.replace_caller_channel(OLEH);
     assert_eq!(story.wants(), ["POST variable", "POST moh"]);
     // The first caller's phone hangs up.
     story.call.left(CALLER);
@@ -170,12 +170,12 @@ fn replacement_caller_keeps_queue_position() {
 #[test]
 fn replacement_caller_keeps_talking_then_enters_outcome_context() {
     let mut story = Story::talking();
-    story.call.caller_is_at(OLEH);
+    story.call.replace_caller_channel(OLEH);
     story.call.left(CALLER);
     assert_eq!(story.wants(), ["POST variable"], "Asterisk has connected the two");
     story.call.gone("qc-7", 16);
     story.wants();
     story.happens(Happened::WrapUpStarted("anna".into()));
-    let goes_on = Request::go_on_at(OLEH, "quorumcall-outcome", "handled");
+    let goes_on = Request::continue_in_dialplan(OLEH, "quorumcall-outcome", "handled");
     assert_eq!(story.call.acts().last(), Some(&Act::Ask(goes_on, Asked::Nothing)));
 }

@@ -28,13 +28,13 @@ pub(in crate::http) const COMPARE_DAYS_MAX: u32 = 400;
 
 /// A time in a query.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Moment {
+enum QueryTime {
     At(Timestamp),
     /// The start of a day in the centre's time zone.
     Day(Date),
 }
 
-impl Moment {
+impl QueryTime {
     /// Parses the parameter `name`, if present.
     fn parse(query: &Query, name: &str) -> Result<Option<Self>, Problem> {
         let Some(text) = query.text(name) else { return Ok(None) };
@@ -61,19 +61,19 @@ impl Moment {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Period {
     /// `None` for the start of today.
-    from: Option<Moment>,
+    from: Option<QueryTime>,
     /// `None` for now.
-    to: Option<Moment>,
+    to: Option<QueryTime>,
 }
 
 impl Period {
     pub fn parse(query: &Query) -> Result<Self, Problem> {
-        Ok(Self { from: Moment::parse(query, "from")?, to: Moment::parse(query, "to")? })
+        Ok(Self { from: QueryTime::parse(query, "from")?, to: QueryTime::parse(query, "to")? })
     }
 
     /// Returns the start and end as log time in milliseconds, resolving days in `zone`.
     pub fn range(self, zone: &TimeZone, now: Timestamp) -> Result<(u64, Option<u64>), Problem> {
-        let today = || Moment::Day(zone.to_datetime(now).date());
+        let today = || QueryTime::Day(zone.to_datetime(now).date());
         let from = self.from.unwrap_or_else(today).ms(zone);
         let to = self.to.map(|to| to.ms(zone));
         if to.is_some_and(|to| to < from) {
@@ -112,7 +112,7 @@ fn parse_days(query: &Query, name: &str, max: u32) -> Result<Option<u32>, Proble
 }
 
 /// Parses `text`, the value of the parameter `name`, as the enum value with that label.
-fn parse_word<T: Copy + TryFrom<i32>, W: Into<String>>(
+fn parse_enum<T: Copy + TryFrom<i32>, W: Into<String>>(
     name: &str,
     text: &str,
     word: impl Fn(T) -> W,
@@ -129,15 +129,15 @@ fn parse_word<T: Copy + TryFrom<i32>, W: Into<String>>(
 }
 
 fn parse_channel(text: &str) -> Result<i32, Problem> {
-    parse_word("channel", text, views::channel).map(Into::into)
+    parse_enum("channel", text, views::channel).map(Into::into)
 }
 
 fn parse_outcome(text: &str) -> Result<i32, Problem> {
-    parse_word("outcome", text, views::outcome).map(Into::into)
+    parse_enum("outcome", text, views::outcome).map(Into::into)
 }
 
 fn parse_counted_as(text: &str) -> Result<api::CountedAs, Problem> {
-    parse_word("counted_as", text, labels::counted_as)
+    parse_enum("counted_as", text, labels::counted_as)
 }
 
 /// Validates and returns the id in the parameter `name`, if present.

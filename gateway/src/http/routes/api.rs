@@ -22,21 +22,22 @@ use crate::http::views::{
 use crate::http::waiting::{Closure, NewQueue, Removal};
 use crate::http::webhooks::{NewWebhook, Registered, Webhook, Webhooks};
 
-const READERS: &str = "Needs one of the roles viewer, supervisor, operator, admin, gateway.";
+const READER_ROLES: &str = "Needs one of the roles viewer, supervisor, operator, admin, gateway.";
 const COUNTERS: &str =
     "Needs one of the roles viewer, supervisor, operator, admin, gateway, wallboard.";
-const REPORTED: &str = "Needs one of the roles viewer, supervisor, operator, admin, gateway. At most 400 days and 100,000 rows, in whole quarters of an hour.";
-const SENDERS: &str = "Needs one of the roles ingress, gateway.";
-const SUPERVISORS: &str =
+const REPORT_DESCRIPTION: &str = "Needs one of the roles viewer, supervisor, operator, admin, gateway. At most 400 days and 100,000 rows, in whole quarters of an hour.";
+const INGRESS_ROLES: &str = "Needs one of the roles ingress, gateway.";
+const SUPERVISOR_ROLES: &str =
     "Needs the role supervisor, and a session instead of a key. It stands in the audit trail.";
-const CLOSERS: &str = "Needs one of the roles supervisor, operator, and a session instead of a key. It stands in the audit trail.";
-const WEBHOOK_READERS: &str = "Needs one of the roles operator, admin, gateway.";
+const CLOSE_ROLES: &str = "Needs one of the roles supervisor, operator, and a session instead of a key. It stands in the audit trail.";
+const WEBHOOK_READER_ROLES: &str = "Needs one of the roles operator, admin, gateway.";
 
 /// Response statuses, with their descriptions.
 type Statuses = &'static [(u16, &'static str)];
 
-const NOW: Statuses = &[(200, "As it is now; `as_of` is the moment up to which that holds.")];
-const COUNTED: Statuses = &[(200, "What was counted until `as_of`.")];
+const LIVE_STATUSES: Statuses =
+    &[(200, "As it is now; `as_of` is the moment up to which that holds.")];
+const REPORT_STATUSES: Statuses = &[(200, "What was counted until `as_of`.")];
 
 const FROM: Parameter = text(
     "from",
@@ -77,30 +78,35 @@ fn one_of(words: impl Iterator<Item = impl Into<Value>>) -> Value {
     json!({ "type": "string", "enum": words.map(Into::into).collect::<Vec<Value>>() })
 }
 
-const fn asks(method: &'static str, path: &'static str, calls: &'static str, what: Asks) -> Route {
+const fn api_route(
+    method: &'static str,
+    path: &'static str,
+    calls: &'static str,
+    what: Asks,
+) -> Route {
     route(method, path, Some(calls), Does::Asks(what))
 }
 
-const fn supervises(path: &'static str, calls: &'static str, what: Supervises) -> Route {
-    asks("POST", path, calls, Asks::Supervises(what)).answers::<Done>(&[(200, "It is done.")])
+const fn supervisor_route(path: &'static str, calls: &'static str, what: Supervises) -> Route {
+    api_route("POST", path, calls, Asks::Supervises(what)).answers::<Done>(&[(200, "It is done.")])
 }
 
-const fn report(path: &'static str, subject: ReportSubject) -> Route {
-    asks("GET", path, "Reads/GetReport", Asks::GetReport(subject))
+const fn report_route(path: &'static str, subject: ReportSubject) -> Route {
+    api_route("GET", path, "Reads/GetReport", Asks::GetReport(subject))
         .with(&[FROM, TO, BY, CHANNEL, COMPARE_DAYS])
-        .answers::<Report>(COUNTED)
+        .answers::<Report>(REPORT_STATUSES)
 }
 
 /// All routes of the API.
 pub const ROUTES: &[Route] = &[
-    route("GET", "/v1/openapi.json", None, Does::Describe)
+    route("GET", "/v1/openapi.json", None, Does::OpenApi)
         .says("describe", "This document", "")
         .answers::<Map<String, Value>>(&[(200, "OpenAPI 3.1.")]),
     route("GET", "/v1/errors/{code}", None, Does::Explain)
         .says("explainError", "What an error means, and what to do", "")
         .answers::<String>(&[(200, "A page.")]),
-    asks("GET", "/v1/contacts", "Reads/ListContacts", Asks::ListContacts)
-        .says("listContacts", "Contacts that wait or are with agents, by place", READERS)
+    api_route("GET", "/v1/contacts", "Reads/ListContacts", Asks::ListContacts)
+        .says("listContacts", "Contacts that wait or are with agents, by place", READER_ROLES)
         .with(&[
             text("queue", "Only those of this queue."),
             text("site", "Only those of this city."),
@@ -110,35 +116,35 @@ pub const ROUTES: &[Route] = &[
             SKIP,
             LIMIT,
         ])
-        .answers::<AsOf<Contacts>>(NOW),
-    asks("POST", "/v1/contacts", "Contacts/Enqueue", Asks::AddContact)
-        .says("addContact", "Puts a contact in under an id that it is given", SENDERS)
+        .answers::<AsOf<Contacts>>(LIVE_STATUSES),
+    api_route("POST", "/v1/contacts", "Contacts/Enqueue", Asks::AddContact)
+        .says("addContact", "Puts a contact in under an id that it is given", INGRESS_ROLES)
         .body::<NewContact>()
         .answers::<PutIn>(&[(
             201,
             "It is in, on disk in a majority of the nodes. `Location` has its address.",
         )]),
-    asks("PUT", "/v1/contacts/{contact}", "Contacts/Enqueue", Asks::PutContact)
-        .says("putContact", "Puts a contact in; a repeat changes nothing", SENDERS)
+    api_route("PUT", "/v1/contacts/{contact}", "Contacts/Enqueue", Asks::PutContact)
+        .says("putContact", "Puts a contact in; a repeat changes nothing", INGRESS_ROLES)
         .body::<NewContact>()
         .answers::<PutIn>(&[(200, "It is in, on disk in a majority of the nodes.")]),
-    asks("GET", "/v1/contacts/{contact}", "Reads/GetContact", Asks::GetContact)
-        .says("getContact", "A contact, live or closed", READERS)
-        .answers::<AsOf<Contact>>(NOW),
-    asks("DELETE", "/v1/contacts/{contact}", "Contacts/HangUp", Asks::WithdrawContact)
-        .says("withdrawContact", "Takes a contact back, or ends its conversation", SENDERS)
+    api_route("GET", "/v1/contacts/{contact}", "Reads/GetContact", Asks::GetContact)
+        .says("getContact", "A contact, live or closed", READER_ROLES)
+        .answers::<AsOf<Contact>>(LIVE_STATUSES),
+    api_route("DELETE", "/v1/contacts/{contact}", "Contacts/HangUp", Asks::WithdrawContact)
+        .says("withdrawContact", "Takes a contact back, or ends its conversation", INGRESS_ROLES)
         .ends(&[(204, "It is done, or was before.")]),
-    asks("GET", "/v1/contacts/{contact}/records", "Reads/GetContact", Asks::ListRecords)
-        .says("listRecords", "What is left of a contact that is closed, the latest first", READERS)
-        .answers::<AsOf<Records>>(NOW),
-    supervises(
+    api_route("GET", "/v1/contacts/{contact}/records", "Reads/GetContact", Asks::ListRecords)
+        .says("listRecords", "What is left of a contact that is closed, the latest first", READER_ROLES)
+        .answers::<AsOf<Records>>(LIVE_STATUSES),
+    supervisor_route(
         "/v1/contacts/{contact}/listen",
         "Administration/SteerContact",
         Supervises::Overhear,
     )
-    .says("listen", "Has a phone ring, from which a supervisor hears a conversation", SUPERVISORS)
+    .says("listen", "Has a phone ring, from which a supervisor hears a conversation", SUPERVISOR_ROLES)
     .body::<Ear>(),
-    supervises(
+    supervisor_route(
         "/v1/contacts/{contact}/move",
         "Administration/SteerContact",
         Supervises::MoveContact,
@@ -146,33 +152,33 @@ pub const ROUTES: &[Route] = &[
     .says(
         "moveContact",
         "Lets a contact that nobody has answered wait in another queue",
-        SUPERVISORS,
+        SUPERVISOR_ROLES,
     )
     .body::<NewQueue>(),
-    supervises(
+    supervisor_route(
         "/v1/contacts/{contact}/remove",
         "Administration/SteerContact",
         Supervises::RemoveContact,
     )
-    .says("removeContact", "Turns away a contact that nobody has answered", SUPERVISORS)
+    .says("removeContact", "Turns away a contact that nobody has answered", SUPERVISOR_ROLES)
     .body::<Removal>(),
-    asks("GET", "/v1/offers", "Reads/ListContacts", Asks::ListOffers)
-        .says("listOffers", "Contacts that agents are offered at this moment", READERS)
+    api_route("GET", "/v1/offers", "Reads/ListContacts", Asks::ListOffers)
+        .says("listOffers", "Contacts that agents are offered at this moment", READER_ROLES)
         .with(&[text("queue", "Only those of this queue."), SKIP, LIMIT])
-        .answers::<AsOf<Offers>>(NOW),
-    asks("GET", "/v1/queues", "Reads/ListQueues", Asks::ListQueues)
+        .answers::<AsOf<Offers>>(LIVE_STATUSES),
+    api_route("GET", "/v1/queues", "Reads/ListQueues", Asks::ListQueues)
         .says("listQueues", "All queues", COUNTERS)
-        .answers::<AsOf<Queues>>(NOW),
-    asks("GET", "/v1/queues/{queue}", "Reads/ListQueues", Asks::GetQueue)
+        .answers::<AsOf<Queues>>(LIVE_STATUSES),
+    api_route("GET", "/v1/queues/{queue}", "Reads/ListQueues", Asks::GetQueue)
         .says("getQueue", "One queue", COUNTERS)
-        .answers::<AsOf<Queue>>(NOW),
-    supervises("/v1/queues/{queue}/close", "Administration/Configure", Supervises::CloseQueue)
-        .says("closeQueue", "Closes a queue until a time, whatever its opening hours say", CLOSERS)
+        .answers::<AsOf<Queue>>(LIVE_STATUSES),
+    supervisor_route("/v1/queues/{queue}/close", "Administration/Configure", Supervises::CloseQueue)
+        .says("closeQueue", "Closes a queue until a time, whatever its opening hours say", CLOSE_ROLES)
         .body::<Closure>(),
-    supervises("/v1/queues/{queue}/reopen", "Administration/Configure", Supervises::ReopenQueue)
-        .says("reopenQueue", "Ends the closure of a queue before its time", CLOSERS)
+    supervisor_route("/v1/queues/{queue}/reopen", "Administration/Configure", Supervises::ReopenQueue)
+        .says("reopenQueue", "Ends the closure of a queue before its time", CLOSE_ROLES)
         .body::<EarlyEnd>(),
-    asks("GET", "/v1/agents", "Reads/ListAgents", Asks::ListAgents)
+    api_route("GET", "/v1/agents", "Reads/ListAgents", Asks::ListAgents)
         .says("listAgents", "Agents by id", COUNTERS)
         .with(&[
             text("queue", "Only those who serve this queue now."),
@@ -182,38 +188,38 @@ pub const ROUTES: &[Route] = &[
             text("after", "Only those after this id: the last one of the page before."),
             LIMIT,
         ])
-        .answers::<AsOf<Agents>>(NOW),
-    asks("GET", "/v1/agents/{agent}", "Reads/GetAgent", Asks::GetAgent)
-        .says("getAgent", "One agent", READERS)
-        .answers::<AsOf<Agent>>(NOW),
-    asks("GET", "/v1/agents/{agent}/states", "Reads/ListAgentStates", Asks::ListAgentStates)
-        .says("listAgentStates", "When an agent was ready or not, and why, the oldest first", READERS)
+        .answers::<AsOf<Agents>>(LIVE_STATUSES),
+    api_route("GET", "/v1/agents/{agent}", "Reads/GetAgent", Asks::GetAgent)
+        .says("getAgent", "One agent", READER_ROLES)
+        .answers::<AsOf<Agent>>(LIVE_STATUSES),
+    api_route("GET", "/v1/agents/{agent}/states", "Reads/ListAgentStates", Asks::ListAgentStates)
+        .says("listAgentStates", "When an agent was ready or not, and why, the oldest first", READER_ROLES)
         .with(&[FROM, TO, NEXT, LIMIT])
         .answers::<AsOf<States>>(&[(
             200,
             "States of that time. There are none while the agent was not logged in.",
         )]),
-    supervises("/v1/agents/{agent}/state", "Administration/SteerAgent", Supervises::SteerAgent)
-        .says("steerAgent", "Make an agent ready, not ready, or log them out", SUPERVISORS)
+    supervisor_route("/v1/agents/{agent}/state", "Administration/SteerAgent", Supervises::SteerAgent)
+        .says("steerAgent", "Make an agent ready, not ready, or log them out", SUPERVISOR_ROLES)
         .body::<NewState>(),
-    supervises("/v1/agents/{agent}/move", "Administration/Configure", Supervises::MoveAgent)
-        .says("moveAgent", "Lets an agent serve other queues, for a while or for good", SUPERVISORS)
+    supervisor_route("/v1/agents/{agent}/move", "Administration/Configure", Supervises::MoveAgent)
+        .says("moveAgent", "Lets an agent serve other queues, for a while or for good", SUPERVISOR_ROLES)
         .body::<Move>(),
-    supervises(
+    supervisor_route(
         "/v1/agents/{agent}/move-back",
         "Administration/Configure",
-        Supervises::MoveAgentBack,
+        Supervises::EndAgentMove,
     )
-    .says("moveAgentBack", "Ends the move of an agent before its time", SUPERVISORS)
+    .says("moveAgentBack", "Ends the move of an agent before its time", SUPERVISOR_ROLES)
     .body::<EarlyEnd>(),
-    asks("GET", "/v1/sites", "Reads/GetCluster", Asks::ListSites)
+    api_route("GET", "/v1/sites", "Reads/GetCluster", Asks::ListSites)
         .says("listSites", "All cities", COUNTERS)
-        .answers::<AsOf<Sites>>(NOW),
-    asks("GET", "/v1/sites/{site}", "Reads/GetCluster", Asks::GetSite)
+        .answers::<AsOf<Sites>>(LIVE_STATUSES),
+    api_route("GET", "/v1/sites/{site}", "Reads/GetCluster", Asks::GetSite)
         .says("getSite", "One city", COUNTERS)
-        .answers::<AsOf<Site>>(NOW),
-    report("/v1/reports/queues", ReportSubject::Queues)
-        .says("reportQueues", "What happened to the contacts of each queue", REPORTED)
+        .answers::<AsOf<Site>>(LIVE_STATUSES),
+    report_route("/v1/reports/queues", ReportSubject::Queues)
+        .says("reportQueues", "What happened to the contacts of each queue", REPORT_DESCRIPTION)
         .with(&[
             FROM,
             TO,
@@ -228,21 +234,21 @@ pub const ROUTES: &[Route] = &[
                 schema: || json!({ "type": "integer", "minimum": 1, "maximum": REPEAT_DAYS_MAX }),
             },
         ]),
-    report("/v1/reports/agents", ReportSubject::Agents).says(
+    report_route("/v1/reports/agents", ReportSubject::Agents).says(
         "reportAgents",
         "What each agent did, and when they were ready or not",
-        REPORTED,
+        REPORT_DESCRIPTION,
     ),
-    report("/v1/reports/sites", ReportSubject::Sites).says(
+    report_route("/v1/reports/sites", ReportSubject::Sites).says(
         "reportSites",
         "What happened in each city",
-        REPORTED,
+        REPORT_DESCRIPTION,
     ),
-    asks("GET", "/v1/reports/contacts", "Reads/ListRecords", Asks::ListClosedContacts)
+    api_route("GET", "/v1/reports/contacts", "Reads/ListRecords", Asks::ListClosedContacts)
         .says(
             "reportContacts",
             "The closed contacts behind the numbers of reports, and those that somebody looks for",
-            READERS,
+            READER_ROLES,
         )
         .with(&[
             FROM,
@@ -292,7 +298,7 @@ pub const ROUTES: &[Route] = &[
             200,
             "Contacts that were closed in that time, or that a number counts.",
         )]),
-    asks("GET", "/v1/curves", "History/GetScreen", Asks::GetCurves)
+    api_route("GET", "/v1/curves", "History/GetScreen", Asks::GetTimeSeries)
         .says("getCurves", "The last hours of each queue", COUNTERS)
         .with(&[Parameter {
             name: "hours",
@@ -303,11 +309,11 @@ pub const ROUTES: &[Route] = &[
             200,
             "A point for each quarter of an hour, at its end. The last one is now.",
         )]),
-    asks("GET", "/v1/events", "Watches/Watch", Asks::Watch)
+    api_route("GET", "/v1/events", "Watches/Watch", Asks::Watch)
         .says(
             "watch",
             "What happens to contacts and agents, as server-sent events with CloudEvents 1.0 in them",
-            READERS,
+            READER_ROLES,
         )
         .with(&[Parameter {
             name: "about",
@@ -318,13 +324,13 @@ pub const ROUTES: &[Route] = &[
             200,
             "Goes on until you leave, an hour at most. Come back with `Last-Event-ID`, to any gateway. Each `data` is a `CloudEvent`.",
         )]),
-    asks("GET", "/v1/webhooks", "Reads/ListWebhooks", Asks::ListWebhooks)
-        .says("listWebhooks", "Webhooks, and how far their events have come", WEBHOOK_READERS)
-        .answers::<AsOf<Webhooks>>(NOW),
-    asks("GET", "/v1/webhooks/{webhook}", "Reads/ListWebhooks", Asks::GetWebhook)
-        .says("getWebhook", "One webhook", WEBHOOK_READERS)
-        .answers::<AsOf<Webhook>>(NOW),
-    asks("PUT", "/v1/webhooks/{webhook}", "Administration/Configure", Asks::PutWebhook)
+    api_route("GET", "/v1/webhooks", "Reads/ListWebhooks", Asks::ListWebhooks)
+        .says("listWebhooks", "Webhooks, and how far their events have come", WEBHOOK_READER_ROLES)
+        .answers::<AsOf<Webhooks>>(LIVE_STATUSES),
+    api_route("GET", "/v1/webhooks/{webhook}", "Reads/ListWebhooks", Asks::GetWebhook)
+        .says("getWebhook", "One webhook", WEBHOOK_READER_ROLES)
+        .answers::<AsOf<Webhook>>(LIVE_STATUSES),
+    api_route("PUT", "/v1/webhooks/{webhook}", "Administration/Configure", Asks::PutWebhook)
         .says(
             "putWebhook",
             "Registers a webhook, or changes it",
@@ -332,7 +338,7 @@ pub const ROUTES: &[Route] = &[
         )
         .body::<NewWebhook>()
         .answers::<Registered>(&[(200, "It is changed."), (201, "It is registered.")]),
-    asks("DELETE", "/v1/webhooks/{webhook}", "Administration/Configure", Asks::DeleteWebhook)
+    api_route("DELETE", "/v1/webhooks/{webhook}", "Administration/Configure", Asks::DeleteWebhook)
         .says(
             "deleteWebhook",
             "Sends no more events to a webhook",

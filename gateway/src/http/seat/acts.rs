@@ -173,7 +173,7 @@ impl Target {
 impl Act {
     /// Returns whether the action depends on the agent's site: it has a phone without a site, or a
     /// number without a country code.
-    pub fn depends_on_city(&self) -> bool {
+    pub fn depends_on_site(&self) -> bool {
         match self {
             Self::UsePhone { site, phone, .. } => site.is_none() && phone.is_some(),
             Self::Call { number, .. } | Self::CallBackAt { number: Some(number), .. } => {
@@ -205,7 +205,7 @@ impl Act {
             Self::Call { contact, queue, number } => {
                 // Normalise the number, so that the cluster can detect a customer who is already on
                 // the line.
-                let number = numbers.written_in(&number, elsewhere);
+                let number = numbers.normalise_for_site(&number, elsewhere);
                 return Ok(Request::Call(Call { contact, queue, number, ..Call::default() }));
             }
             Self::Accept { contact, token } => Command::Accept(work::Accept { contact, token }),
@@ -249,8 +249,9 @@ impl Act {
             }
             Self::CallBackAt { contact, token, callback, at, number } => {
                 let at_ms = parse_time(&at)?;
-                let number =
-                    number.map(|number| callable(&number, numbers, elsewhere)).transpose()?;
+                let number = number
+                    .map(|number| normalise_callback_number(&number, numbers, elsewhere))
+                    .transpose()?;
                 Command::CallBackAt(work::CallBackAt { contact, token, callback, at_ms, number })
             }
         };
@@ -259,7 +260,7 @@ impl Act {
 }
 
 /// Normalises the number for a scheduled callback.
-fn callable(
+fn normalise_callback_number(
     number: &str,
     numbers: &NumberPlan,
     elsewhere: Option<&str>,

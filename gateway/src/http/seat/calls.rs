@@ -16,20 +16,20 @@ use crate::http::problem::Problem;
 use crate::http::visit::Visit;
 
 /// Timeout for one node to verify a password, which is deliberately slow and may be queued.
-const NODE_WITHIN: Duration = Duration::from_secs(5);
+const NODE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Overall timeout across nodes. Long enough for the loss of a site and an election.
-const ANY_WITHIN: Duration = Duration::from_secs(15);
+const OVERALL_TIMEOUT: Duration = Duration::from_secs(15);
 /// Delay before all nodes are tried again.
-const PAUSE: Duration = Duration::from_millis(200);
+const RETRY_DELAY: Duration = Duration::from_millis(200);
 /// The lockout after too many wrong passwords, if the node does not specify one.
-const TOO_MANY_WAIT: Duration = Duration::from_secs(60);
+const DEFAULT_LOCKOUT: Duration = Duration::from_secs(60);
 
 /// Signs a user in with a name and password.
 pub(super) async fn with_password(
     client: &Client,
     ask: api::WithPasswordRequest,
 ) -> Result<api::SignedIn, Problem> {
-    let sent = decided(client, |channel| {
+    let sent = call_until_definitive(client, |channel| {
         let ask = ask.clone();
         async move { SignInClient::new(channel).with_password(ask).await }
     });
@@ -42,7 +42,7 @@ pub(super) async fn with_invitation(
     client: &Client,
     ask: api::WithInvitationRequest,
 ) -> Result<api::SignedIn, Problem> {
-    let sent = decided(client, |channel| {
+    let sent = call_until_definitive(client, |channel| {
         let ask = ask.clone();
         async move { SignInClient::new(channel).with_invitation(ask).await }
     });
@@ -52,16 +52,19 @@ pub(super) async fn with_invitation(
 
 /// Tries the nodes in turn until one gives a definitive response. Throttling is definitive, so that
 /// another node cannot bypass it, and so is a call that no node implements.
-async fn decided<T, F>(client: &Client, ask: impl Fn(Channel) -> F) -> Result<T, Status>
+async fn call_until_definitive<T, F>(
+    client: &Client,
+    ask: impl Fn(Channel) -> F,
+) -> Result<T, Status>
 where
     F: Future<Output = Result<Response<T>, Status>>,
 {
-    let until = Instant::now() + ANY_WITHIN;
+    let until = Instant::now() + OVERALL_TIMEOUT;
     loop {
         let (mut is_known, mut last) = (false, Status::unavailable("no node answers"));
         for (address, channel) in client.nodes_to_ask() {
             let begun = Instant::now();
-            let answer = timeout(NODE_WITHIN, ask(channel.clone())).await;
+            let answer = timeout(NODE_TIMEOUT, ask(channel.clone())).await;
             Client::note_call(address, begun.elapsed(), matches!(answer, Ok(Ok(_))));
             last = match answer {
                 Ok(Ok(answer)) => return Ok(answer.into_inner()),
@@ -75,7 +78,7 @@ where
         if !is_known {
             return Err(last);
         }
-        sleep(PAUSE).await;
+        sleep(RETRY_DELAY).await;
         if Instant::now() >= until {
             return Err(Status::unavailable("no node answers"));
         }
@@ -100,7 +103,7 @@ fn refused(status: &Status, code: &str, wrong: &str) -> Problem {
         Code::ResourceExhausted => {
             let wait = status.metadata().get("retry-after").and_then(|wait| wait.to_str().ok());
             let wait = wait.and_then(|wait| wait.parse::<u64>().ok()).map(Duration::from_secs);
-            Problem::too_many(status.message(), wait.unwrap_or(TOO_MANY_WAIT))
+            Problem::too_many(status.message(), wait.unwrap_or(DEFAULT_LOCKOUT))
         }
         Code::InvalidArgument => Problem::bad_request(status.message()),
         // The password is correct, but the user no longer has access.
@@ -118,12 +121,15 @@ fn refused(status: &Status, code: &str, wrong: &str) -> Problem {
 }
 
 /// Returns the epoch of an agent's current session, if any.
-pub(super) async fn session_of(client: &Client, agent: &str) -> Result<Option<u64>, ClientError> {
+pub(super) async fn session_epoch_of(
+    client: &Client,
+    agent: &str,
+) -> Result<Option<u64>, ClientError> {
     Ok(find_agent(client, agent, true).await?.session.map(|session| session.epoch))
 }
 
 /// Returns the agent's home site, and the site whose PBX places the agent's outbound calls.
-pub(super) async fn cities_of(client: &Client, agent: &str) -> Result<[String; 2], ClientError> {
+pub(super) async fn sites_of(client: &Client, agent: &str) -> Result<[String; 2], ClientError> {
     let api::AgentStatus { config, session, phone, .. } = find_agent(client, agent, true).await?;
     let works_at = session.map(|session| session.site);
     let calls_from = phone.map(|phone| phone.site).or(works_at);
@@ -213,10 +219,10 @@ mod tests {
         let identity = identity(folder.path(), SocketAddr::from((Ipv4Addr::LOCALHOST, 1)));
         // These addresses are never dialled.
         let nodes = ["127.0.0.1:1", "127.0.0.1:2"].map(str::to_owned);
-        let client = Client::new(&identity, &nodes, NODE_WITHIN).expect("two nodes");
+        let client = Client::new(&identity, &nodes, NODE_TIMEOUT).expect("two nodes");
         for (knows_it, expected) in [(2, (true, 2)), (3, (false, 2))] {
             let asked = Cell::new(0);
-            let answer = decided(&client, |_| {
+            let answer = call_until_definitive(&client, |_| {
                 asked.set(asked.get() + 1);
                 ready(match asked.get() == knows_it {
                     true => Ok(Response::new(())),

@@ -63,7 +63,7 @@ impl Visit {
 
     /// Returns the workspace's selection lists. `windows` holds the queues whose screen pops open
     /// in a separate window.
-    pub(super) async fn list_choices(
+    pub(super) async fn list_codes(
         &self,
         cities: BTreeSet<String>,
         windows: &BTreeSet<String>,
@@ -111,7 +111,7 @@ fn card(pages: &Pages, card: &api::Card) -> Value {
         Why::Unspecified => "next".to_owned(),
         why => word(why.as_str_name(), "WHY"),
     };
-    let page = card.url.as_ref().filter(|url| !pages.gives_session_to(url));
+    let page = card.url.as_ref().filter(|url| !pages.is_in_cookie_scope(url));
     if page.is_none() && card.url.is_some() {
         let queue = &card.queue_name;
         tracing::warn!(

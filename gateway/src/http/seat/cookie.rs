@@ -13,9 +13,9 @@ use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode_str, utf8_perc
 use super::origin::Pages;
 
 /// The maximum cookie lifetime that browsers allow: 400 days.
-const LONG_S: u64 = 400 * 24 * 3_600;
+const LIFETIME_S_MAX: u64 = 400 * 24 * 3_600;
 
-struct Kind {
+struct CookieSpec {
     /// The name, without its prefix.
     name: &'static str,
     path: &'static str,
@@ -26,25 +26,38 @@ struct Kind {
     kept_s: Option<u64>,
 }
 
-const SESSION: Kind =
-    Kind { name: "qc_session", path: "/", same_site: "Strict", is_common: true, kept_s: None };
-const SCREEN: Kind = Kind {
+const SESSION: CookieSpec = CookieSpec {
+    name: "qc_session",
+    path: "/",
+    same_site: "Strict",
+    is_common: true,
+    kept_s: None,
+};
+const WALLBOARD_KEY: CookieSpec = CookieSpec {
     name: "qc_screen",
     path: "/wall",
     same_site: "Strict",
     is_common: true,
-    kept_s: Some(LONG_S),
+    kept_s: Some(LIFETIME_S_MAX),
 };
 /// The refresh token of the OpenID provider.
-const RENEWAL: Kind =
-    Kind { name: "qc_renewal", path: "/seat", same_site: "Strict", is_common: true, kept_s: None };
+const REFRESH_TOKEN: CookieSpec = CookieSpec {
+    name: "qc_renewal",
+    path: "/seat",
+    same_site: "Strict",
+    is_common: true,
+    kept_s: None,
+};
 /// The cookies for a refresh token. A long token continues in the second and the third.
-const RENEWAL_PARTS: [Kind; 3] =
-    [RENEWAL, Kind { name: "qc_renewal_2", ..RENEWAL }, Kind { name: "qc_renewal_3", ..RENEWAL }];
+const REFRESH_TOKEN_PARTS: [CookieSpec; 3] = [
+    REFRESH_TOKEN,
+    CookieSpec { name: "qc_renewal_2", ..REFRESH_TOKEN },
+    CookieSpec { name: "qc_renewal_3", ..REFRESH_TOKEN },
+];
 /// Ends each part of a refresh token but the last. Within a token, this character is percent-encoded.
 const CONTINUED: &str = "~";
 /// The state of an OpenID sign-in. `Lax`, because the browser returns from the provider's site.
-const VISIT: Kind = Kind {
+const OIDC_STATE: CookieSpec = CookieSpec {
     name: "qc_oidc",
     path: "/seat/oidc",
     same_site: "Lax",
@@ -54,12 +67,12 @@ const VISIT: Kind = Kind {
 };
 
 /// The users who have signed in to this gateway with this browser.
-const PEOPLE: Kind = Kind {
+const KNOWN_USERS: CookieSpec = CookieSpec {
     name: "qc_people",
     path: "/seat",
     same_site: "Strict",
     is_common: false,
-    kept_s: Some(LONG_S),
+    kept_s: Some(LIFETIME_S_MAX),
 };
 
 /// Maximum value size. Browsers silently drop cookies over 4,096 bytes.
@@ -74,7 +87,7 @@ pub(in crate::http) fn session(pages: &Pages, headers: &HeaderMap) -> Option<Ses
 
 /// Returns the wallboard's credentials: its API key, or else a user session.
 pub(in crate::http) fn viewer(pages: &Pages, headers: &HeaderMap) -> Option<Bearer> {
-    let key = all(headers, &name(pages, &SCREEN)).filter_map(ProgramKey::parse).next_back();
+    let key = all(headers, &name(pages, &WALLBOARD_KEY)).filter_map(ProgramKey::parse).next_back();
     let session = || session(pages, headers).map(Bearer::Person);
     key.map(Bearer::Program).or_else(session)
 }
@@ -90,19 +103,19 @@ pub(super) fn take_back(pages: &Pages, headers: &mut HeaderMap) {
 }
 
 /// Sets the wallboard's API key cookie.
-pub(super) fn give_key(pages: &Pages, key: &ProgramKey, headers: &mut HeaderMap) {
-    write(pages, &SCREEN, Some(key.reveal()), headers);
+pub(super) fn set_wallboard_key(pages: &Pages, key: &ProgramKey, headers: &mut HeaderMap) {
+    write(pages, &WALLBOARD_KEY, Some(key.reveal()), headers);
 }
 
 /// Expires the wallboard's API key cookie.
-pub(super) fn take_key_back(pages: &Pages, headers: &mut HeaderMap) {
-    write(pages, &SCREEN, None, headers);
+pub(super) fn clear_wallboard_key(pages: &Pages, headers: &mut HeaderMap) {
+    write(pages, &WALLBOARD_KEY, None, headers);
 }
 
 /// Returns the refresh token in a request's cookies, or `None` if it or one of its parts is missing.
 pub(super) fn renewal(pages: &Pages, headers: &HeaderMap) -> Option<String> {
     let mut token = String::new();
-    for kind in &RENEWAL_PARTS {
+    for kind in &REFRESH_TOKEN_PARTS {
         let part = value(pages, headers, kind)?;
         let continued = part.strip_suffix(CONTINUED);
         token.push_str(continued.unwrap_or(part));
@@ -114,13 +127,13 @@ pub(super) fn renewal(pages: &Pages, headers: &HeaderMap) -> Option<String> {
 }
 
 /// Sets the cookies for a refresh token. Returns `false`, and sets none, if the token is too long.
-pub(super) fn give_renewal(pages: &Pages, token: &str, headers: &mut HeaderMap) -> bool {
+pub(super) fn set_refresh_token(pages: &Pages, token: &str, headers: &mut HeaderMap) -> bool {
     let token = utf8_percent_encode(token, RESERVED).to_string();
-    if token.len() > RENEWAL_PARTS.len() * VALUE_BYTES_MAX {
+    if token.len() > REFRESH_TOKEN_PARTS.len() * VALUE_BYTES_MAX {
         return false;
     }
     let mut rest = token.as_str();
-    for kind in &RENEWAL_PARTS {
+    for kind in &REFRESH_TOKEN_PARTS {
         // The encoded token is ASCII, so every index is a character boundary.
         let (part, remainder) = rest.split_at(rest.len().min(VALUE_BYTES_MAX));
         if remainder.is_empty() {
@@ -134,47 +147,48 @@ pub(super) fn give_renewal(pages: &Pages, token: &str, headers: &mut HeaderMap) 
 }
 
 /// Expires the cookies for the refresh token, with the further parts that `request` carries.
-pub(super) fn end_renewal(pages: &Pages, request: &HeaderMap, response: &mut HeaderMap) {
-    let further = RENEWAL_PARTS[1..].iter().filter(|kind| value(pages, request, kind).is_some());
-    for kind in [&RENEWAL].into_iter().chain(further) {
+pub(super) fn clear_refresh_token(pages: &Pages, request: &HeaderMap, response: &mut HeaderMap) {
+    let further =
+        REFRESH_TOKEN_PARTS[1..].iter().filter(|kind| value(pages, request, kind).is_some());
+    for kind in [&REFRESH_TOKEN].into_iter().chain(further) {
         write(pages, kind, None, response);
     }
 }
 
 /// Returns the sign-in state of a browser that returns from the provider.
 pub(super) fn visit(pages: &Pages, headers: &HeaderMap) -> Option<String> {
-    text(pages, headers, &VISIT)
+    text(pages, headers, &OIDC_STATE)
 }
 
 /// Sets the sign-in state before redirecting to the provider.
-pub(super) fn give_visit(pages: &Pages, visit: &str, headers: &mut HeaderMap) {
+pub(super) fn set_oidc_state(pages: &Pages, visit: &str, headers: &mut HeaderMap) {
     let visit = utf8_percent_encode(visit, RESERVED).to_string();
-    write(pages, &VISIT, Some(&visit), headers);
+    write(pages, &OIDC_STATE, Some(&visit), headers);
 }
 
 /// Expires the sign-in state.
-pub(super) fn end_visit(pages: &Pages, headers: &mut HeaderMap) {
-    write(pages, &VISIT, None, headers);
+pub(super) fn clear_oidc_state(pages: &Pages, headers: &mut HeaderMap) {
+    write(pages, &OIDC_STATE, None, headers);
 }
 
 /// Returns the browser's known-users cookie.
 pub(super) fn people(pages: &Pages, headers: &HeaderMap) -> Option<String> {
-    text(pages, headers, &PEOPLE)
+    text(pages, headers, &KNOWN_USERS)
 }
 
 /// Sets the browser's known-users cookie.
-pub(super) fn give_people(pages: &Pages, people: &str, headers: &mut HeaderMap) {
+pub(super) fn set_known_users(pages: &Pages, people: &str, headers: &mut HeaderMap) {
     let people = utf8_percent_encode(people, RESERVED).to_string();
-    write(pages, &PEOPLE, Some(&people), headers);
+    write(pages, &KNOWN_USERS, Some(&people), headers);
 }
 
-fn domain<'a>(pages: &'a Pages, kind: &Kind) -> Option<&'a str> {
+fn domain<'a>(pages: &'a Pages, kind: &CookieSpec) -> Option<&'a str> {
     pages.domain().filter(|_| kind.is_common)
 }
 
 /// Returns a cookie's name with its prefix (RFC 6265bis, 4.1.3). A network attacker cannot set a
 /// prefixed cookie, and with `__Host-` neither can another server.
-fn name(pages: &Pages, kind: &Kind) -> String {
+fn name(pages: &Pages, kind: &CookieSpec) -> String {
     let prefix = match pages.is_https() {
         false => "",
         true if kind.path == "/" && domain(pages, kind).is_none() => "__Host-",
@@ -189,7 +203,7 @@ fn all<'a>(headers: &'a HeaderMap, name: &str) -> impl DoubleEndedIterator<Item 
     cookies.filter(move |(known, _)| known.trim() == name).map(|(_, value)| value.trim())
 }
 
-fn value<'a>(pages: &Pages, headers: &'a HeaderMap, kind: &Kind) -> Option<&'a str> {
+fn value<'a>(pages: &Pages, headers: &'a HeaderMap, kind: &CookieSpec) -> Option<&'a str> {
     all(headers, &name(pages, kind)).rfind(|value| !value.is_empty())
 }
 
@@ -197,13 +211,13 @@ fn decode(value: &str) -> Option<String> {
     percent_decode_str(value).decode_utf8().ok().map(Cow::into_owned)
 }
 
-fn text(pages: &Pages, headers: &HeaderMap, kind: &Kind) -> Option<String> {
+fn text(pages: &Pages, headers: &HeaderMap, kind: &CookieSpec) -> Option<String> {
     decode(value(pages, headers, kind)?)
 }
 
 /// Sets a cookie, or expires it if `value` is `None`.
-fn write(pages: &Pages, kind: &Kind, value: Option<&str>, headers: &mut HeaderMap) {
-    let Kind { path, same_site, kept_s, .. } = kind;
+fn write(pages: &Pages, kind: &CookieSpec, value: Option<&str>, headers: &mut HeaderMap) {
+    let CookieSpec { path, same_site, kept_s, .. } = kind;
     let name = name(pages, kind);
     let secure = if pages.is_https() { "; Secure" } else { "" };
     let rules = format!("; Path={path}; HttpOnly; SameSite={same_site}{secure}");
@@ -301,7 +315,7 @@ mod tests {
     fn wallboard_key_is_path_scoped_and_leaves_session_intact() {
         let pages = cities();
         let key = ProgramKey::parse(&SECRET.replace("qs_", "qc_")).expect("a key");
-        let cookie = given(|headers| give_key(&pages, &key, headers));
+        let cookie = given(|headers| set_wallboard_key(&pages, &key, headers));
         let rules = "; Max-Age=34560000; Domain=desk.example; Path=/wall; HttpOnly; ";
         assert!(cookie.contains(rules), "{cookie}");
         let mut headers = sent(&cookie);
@@ -320,12 +334,12 @@ mod tests {
     fn provider_values_round_trip_through_cookies() {
         let pages = cities();
         let token = "eyJ.a-b_c; \"d\"/e+f==";
-        let renewal_given = given(|headers| assert!(give_renewal(&pages, token, headers)));
+        let renewal_given = given(|headers| assert!(set_refresh_token(&pages, token, headers)));
         assert!(
             renewal_given.contains("; Domain=desk.example; Path=/seat; HttpOnly; SameSite=Strict")
         );
         assert_eq!(renewal(&pages, &sent(&renewal_given)).as_deref(), Some(token));
-        let visit_given = given(|headers| give_visit(&pages, "s.v./floor#now", headers));
+        let visit_given = given(|headers| set_oidc_state(&pages, "s.v./floor#now", headers));
         assert!(visit_given.ends_with("; Path=/seat/oidc; HttpOnly; SameSite=Lax; Secure"));
         assert_eq!(visit(&pages, &sent(&visit_given)).as_deref(), Some("s.v./floor#now"));
         assert_eq!(visit(&pages, &sent(&renewal_given)), None);
@@ -336,7 +350,7 @@ mod tests {
         let pages = cities();
         let store = |token: &str, jar: &mut HeaderMap| {
             let mut response = HeaderMap::new();
-            assert!(give_renewal(&pages, token, &mut response));
+            assert!(set_refresh_token(&pages, token, &mut response));
             for cookie in response.get_all(SET_COOKIE) {
                 let pair = cookie.to_str().unwrap().split(';').next().unwrap();
                 assert!(pair.len() <= 4_096, "browsers would drop it");
@@ -350,14 +364,14 @@ mod tests {
             assert_eq!(renewal(&pages, &jar), Some(token));
         }
         let mut response = HeaderMap::new();
-        end_renewal(&pages, &jar, &mut response);
+        clear_refresh_token(&pages, &jar, &mut response);
         assert_eq!(
             response.get_all(SET_COOKIE).iter().count(),
             6,
             "three, with and without Domain"
         );
         assert_eq!(renewal(&pages, &sent("__Secure-qc_renewal=abc~")), None, "a part is missing");
-        assert!(!give_renewal(&pages, &"a".repeat(12_001), &mut HeaderMap::new()));
+        assert!(!set_refresh_token(&pages, &"a".repeat(12_001), &mut HeaderMap::new()));
     }
 
     proptest! {
@@ -366,7 +380,7 @@ mod tests {
         #[test]
         fn cookie_value_cannot_inject_attributes(text in texts()) {
             let pages = cities();
-            let cookie = given(|headers| assert!(give_renewal(&pages, &text, headers)));
+            let cookie = given(|headers| assert!(set_refresh_token(&pages, &text, headers)));
             let rules = "; Domain=desk.example; Path=/seat; HttpOnly; SameSite=Strict; Secure";
             prop_assert!(cookie.ends_with(rules));
             prop_assert_eq!(cookie.matches(';').count(), rules.matches(';').count());

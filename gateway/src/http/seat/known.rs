@@ -5,7 +5,7 @@
 //! compute: `MARK.PROOF.PROOF`.
 
 /// Maximum users remembered per browser. On a shared desk, the most recent are kept.
-const PEOPLE_MAX: usize = 16;
+const USERS_MAX: usize = 16;
 
 /// Returns the browser's name for nodes, or `None` if `person` has not signed in with it before.
 /// `derive` is this gateway's keyed derivation.
@@ -16,7 +16,7 @@ pub(super) fn name(
 ) -> Option<String> {
     let (mark, proofs) = browser?.split_once('.')?;
     // Normalise the name as nodes do.
-    let proof = prove(mark, &person.trim().to_lowercase(), derive);
+    let proof = device_proof(mark, &person.trim().to_lowercase(), derive);
     proofs.split('.').any(|known| known == proof).then_some(proof)
 }
 
@@ -25,13 +25,13 @@ pub(super) fn with(browser: Option<&str>, person: &str, derive: impl Fn(&str) ->
     let drawn = format!("{:016x}", rand::random::<u64>());
     let known = browser.and_then(|browser| browser.split_once('.'));
     let (mark, proofs) = known.unwrap_or((drawn.as_str(), ""));
-    let proof = prove(mark, person, derive);
+    let proof = device_proof(mark, person, derive);
     let others = proofs.split('.').filter(|known| !known.is_empty() && *known != proof);
-    let people = [proof.as_str()].into_iter().chain(others).take(PEOPLE_MAX);
+    let people = [proof.as_str()].into_iter().chain(others).take(USERS_MAX);
     [mark].into_iter().chain(people).collect::<Vec<_>>().join(".")
 }
 
-fn prove(mark: &str, person: &str, derive: impl Fn(&str) -> String) -> String {
+fn device_proof(mark: &str, person: &str, derive: impl Fn(&str) -> String) -> String {
     derive(&format!("browser {mark} of {person}"))
 }
 
@@ -59,10 +59,10 @@ mod tests {
         }
         assert_eq!(browser.split('.').count(), 3, "each once: {browser}");
         assert_eq!(name(Some(&browser), "anna", derive), Some(hers));
-        for number in 0..PEOPLE_MAX {
+        for number in 0..USERS_MAX {
             browser = with(Some(&browser), &format!("agent-{number}"), derive);
         }
         assert_eq!(name(Some(&browser), "anna", derive), None, "long ago");
-        assert_eq!(browser.split('.').count(), 1 + PEOPLE_MAX);
+        assert_eq!(browser.split('.').count(), 1 + USERS_MAX);
     }
 }

@@ -36,8 +36,8 @@ use serde_json::{Value, json};
 
 use self::acts::Written;
 pub use self::origin::Pages;
-pub(crate) use self::origin::WrittenPages;
-pub(super) use self::session::Desks;
+pub(crate) use self::origin::RawPagesConfig;
+pub(super) use self::session::WorkspaceSessions;
 use super::answer::{Body, DONE, no_content, ok};
 use super::limits::{self, Share};
 use super::parts::read;
@@ -48,7 +48,7 @@ use super::requests::turn;
 use super::routes::{Route, Sits, Stays};
 use super::views::{time, word};
 use super::visit::Visit;
-use super::{Guest, Server};
+use super::{RemotePeer, Server};
 
 /// The body of a password sign-in.
 #[derive(Deserialize)]
@@ -61,7 +61,7 @@ struct Typed {
 /// The body of a sign-in by invitation, with the user's chosen password.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Welcomed {
+struct InvitationSignIn {
     invitation: String,
     password: String,
 }
@@ -75,13 +75,13 @@ struct Screen {
 
 impl Server {
     /// Serves a web app request whose origin has been checked.
-    pub(super) async fn sit(
+    pub(super) async fn serve_web_app(
         &self,
         pages: &Pages,
         (route, what): (&Route, Sits),
         head: &Parts,
         body: Incoming,
-        guest: &Guest,
+        guest: &RemotePeer,
     ) -> Result<Response<Body>, Problem> {
         let what = match what {
             Sits::SignIn => {
@@ -96,7 +96,7 @@ impl Server {
                 return self.sign_in(pages, &head.headers, guest, asked).await;
             }
             Sits::Welcome => {
-                let Welcomed { invitation, password } = parse(&read(body).await?)?;
+                let InvitationSignIn { invitation, password } = parse(&read(body).await?)?;
                 let address = guest.address.to_string();
                 let ask = api::WithInvitationRequest { invitation, password, address };
                 let work = self.work();
@@ -106,20 +106,22 @@ impl Server {
             Sits::Screen => {
                 let Screen { key } = parse(&read(body).await?)?;
                 let key = ProgramKey::parse(&key).ok_or_else(Problem::not_signed_in)?;
-                let mut response = self.know_screen(pages, &key, guest).await?;
-                cookie::give_key(pages, &key, response.headers_mut());
+                let mut response = self.authenticate_wallboard(pages, &key, guest).await?;
+                cookie::set_wallboard_key(pages, &key, response.headers_mut());
                 return Ok(response);
             }
-            Sits::ListWays => return self.list_ways().await,
-            Sits::GoToProvider => {
+            Sits::ListSignInMethods => return self.list_sign_in_methods().await,
+            Sits::OidcRedirect => {
                 let query = Query::parse(head.uri.query(), route.parameters)?;
-                return self.go_to_provider(pages, &query).await;
+                return self.redirect_to_provider(pages, &query).await;
             }
-            Sits::ComeBack => return self.come_back(pages, route, head, guest).await,
+            Sits::OidcCallback => return self.come_back(pages, route, head, guest).await,
             Sits::Renew => return self.renew(pages, head, guest).await,
-            Sits::Leave => return self.leave_provider(pages, &head.headers).await,
+            Sits::Leave => return self.sign_out_at_provider(pages, &head.headers).await,
             Sits::Look => match cookie::viewer(pages, &head.headers) {
-                Some(Bearer::Program(key)) => return self.show_screen(pages, &key, guest).await,
+                Some(Bearer::Program(key)) => {
+                    return self.serve_wallboard(pages, &key, guest).await;
+                }
                 _ => Stays::GetPerson,
             },
             Sits::Stays(what) => what,
@@ -135,23 +137,23 @@ impl Server {
             Stays::SignOut => self.sign_out(pages, &key, &visit, &head.headers).await,
             Stays::GetPerson => visit.person().await.map(|person| ok(&self.shown(pages, &person))),
             Stays::Follow => self.follow(&secret, &visit, &query).await,
-            Stays::GetCard => visit.get_card(pages, &query).await,
+            Stays::GetScreenPop => visit.get_card(pages, &query).await,
             Stays::GetReturned => visit.get_returned(&query).await,
-            Stays::GetDay => visit.get_day().await,
+            Stays::GetDailyStats => visit.get_day().await,
             Stays::ListTargets => visit.list_targets(&query).await,
-            Stays::ListChoices => {
-                let windows = self.crm.in_windows().await;
-                visit.list_choices(self.nodes.cities(), &windows).await
+            Stays::ListCodes => {
+                let windows = self.crm.windowed_pop_queues().await;
+                visit.list_codes(self.nodes.cities(), &windows).await
             }
             Stays::GetNames => visit.get_names(&query).await,
             Stays::GetPhone => visit.get_phone().await,
             Stays::GetCallbacks => visit.get_callbacks(&query).await,
-            Stays::MakeScreen => visit.make_screen(guest.address).await.map(|key| {
+            Stays::CreateWallboard => visit.create_wallboard_key(guest.address).await.map(|key| {
                 let mut response = ok(&DONE);
-                cookie::give_key(pages, &key, response.headers_mut());
+                cookie::set_wallboard_key(pages, &key, response.headers_mut());
                 response
             }),
-            Stays::Foretell => visit.foretell(parse(&read(body).await?)?).await,
+            Stays::Preview => visit.foretell(parse(&read(body).await?)?).await,
         };
         self.note(&key, &answer, guest);
         answer.map_err(Problem::of_person)
@@ -159,7 +161,7 @@ impl Server {
 
     /// Returns the connection for users' commands.
     fn work(&self) -> Client {
-        self.nodes.client_of_people(Share::Writes)
+        self.nodes.client_for_users(Share::Writes)
     }
 
     /// Signs a user in once a permit is free, sets the session cookie, and marks the browser as
@@ -168,7 +170,7 @@ impl Server {
         &self,
         pages: &Pages,
         headers: &HeaderMap,
-        guest: &Guest,
+        guest: &RemotePeer,
         asked: impl Future<Output = Result<api::SignedIn, Problem>>,
     ) -> Result<Response<Body>, Problem> {
         let why = "many people sign in at this moment: try again";
@@ -178,7 +180,7 @@ impl Server {
         let people = cookie::people(pages, headers);
         let derive = |text: &str| self.nodes.derive(text);
         let people = known::with(people.as_deref(), &person.principal, derive);
-        cookie::give_people(pages, &people, &mut cookies);
+        cookie::set_known_users(pages, &people, &mut cookies);
         let mut response = ok(&self.shown(pages, &person));
         response.headers_mut().extend(cookies);
         Ok(response)
@@ -189,7 +191,7 @@ impl Server {
         &self,
         pages: &Pages,
         signed_in: api::SignedIn,
-        guest: &Guest,
+        guest: &RemotePeer,
         cookies: &mut HeaderMap,
     ) -> Result<api::Person, Problem> {
         let api::SignedIn { secret, person } = signed_in;
@@ -221,28 +223,28 @@ impl Server {
         if cookie::renewal(pages, headers).is_none() {
             return Ok(signed_out(pages));
         }
-        let mut response = ok(&json!({ "then": pages.here(oidc::LEAVE) }));
+        let mut response = ok(&json!({ "then": pages.here(oidc::SIGN_OUT_PATH) }));
         cookie::take_back(pages, response.headers_mut());
         Ok(response)
     }
 
     /// Validates a wallboard's key. An invalid key is removed from the browser, so that a user can
     /// sign in there instead.
-    async fn show_screen(
+    async fn serve_wallboard(
         &self,
         pages: &Pages,
         key: &ProgramKey,
-        guest: &Guest,
+        guest: &RemotePeer,
     ) -> Result<Response<Body>, Problem> {
-        match self.know_screen(pages, key, guest).await {
-            Err(problem) if problem.is_key_good() == Some(false) => {
+        match self.authenticate_wallboard(pages, key, guest).await {
+            Err(problem) if problem.key_validity() == Some(false) => {
                 let mut response = problem.response();
-                cookie::take_key_back(pages, response.headers_mut());
+                cookie::clear_wallboard_key(pages, response.headers_mut());
                 Ok(response)
             }
             // Renew the cookie, so that it never expires while the wallboard is in use.
             Ok(mut response) => {
-                cookie::give_key(pages, key, response.headers_mut());
+                cookie::set_wallboard_key(pages, key, response.headers_mut());
                 Ok(response)
             }
             refused => refused,
@@ -250,11 +252,11 @@ impl Server {
     }
 
     /// Checks that a key is valid and may read, and responds as for a user with the viewer role.
-    async fn know_screen(
+    async fn authenticate_wallboard(
         &self,
         pages: &Pages,
         key: &ProgramKey,
-        guest: &Guest,
+        guest: &RemotePeer,
     ) -> Result<Response<Body>, Problem> {
         let public = key.public();
         self.usage.count(&public, Share::Reads, guest.network())?;
@@ -281,7 +283,7 @@ impl Server {
         let agent = visit.agent().await?;
         let permit = self.seats.take(&secret.public()).map_err(|full| {
             let why = match full {
-                Full::Each => "this session has too many event streams: close some pages",
+                Full::PerHolder => "this session has too many event streams: close some pages",
                 Full::All => "this gateway has no more event streams: ask another one",
             };
             Problem::too_many(why, limits::READ_WAIT)
@@ -300,10 +302,10 @@ impl Server {
         let written = Written::parse(&read(body).await?)?;
         let (ends, act) = (written.ends()?, written.act);
         // The workspace may have failed over from the gateway of the agent's own site.
-        let [home, calls_from] = match act.depends_on_city() {
+        let [home, calls_from] = match act.depends_on_site() {
             true => {
                 let person = visit.person().await.map_err(Problem::of_person)?;
-                calls::cities_of(&self.work(), &person.principal).await?
+                calls::sites_of(&self.work(), &person.principal).await?
             }
             false => <[String; 2]>::default(),
         };

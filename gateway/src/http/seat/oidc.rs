@@ -30,22 +30,22 @@ use crate::http::problem::Problem;
 use crate::http::query::Query;
 use crate::http::requests::turn;
 use crate::http::routes::Route;
-use crate::http::{Guest, Server};
+use crate::http::{RemotePeer, Server};
 
 /// The path of the redirect URI, which must be registered with the provider.
-const BACK: &str = "/seat/oidc/back";
+const CALLBACK_PATH: &str = "/seat/oidc/back";
 /// The path that signs a browser out at the provider.
-pub(super) const LEAVE: &str = "/seat/oidc/leave";
+pub(super) const SIGN_OUT_PATH: &str = "/seat/oidc/leave";
 /// The pages on which users sign in.
 const PAGES: [&str; 3] = ["/", "/floor", "/wall"];
 /// Maximum length of a URL fragment.
-const PLACE_BYTES_MAX: usize = 500;
+const FRAGMENT_BYTES_MAX: usize = 500;
 /// Timeout for looking up the provider's sign-out URL.
-const WAY_OUT_WITHIN: Duration = Duration::from_secs(5);
+const SIGN_OUT_URL_TIMEOUT: Duration = Duration::from_secs(5);
 
 impl Server {
     /// Lists the sign-in methods other than passwords.
-    pub(super) async fn list_ways(&self) -> Result<Response<Body>, Problem> {
+    pub(super) async fn list_sign_in_methods(&self) -> Result<Response<Body>, Problem> {
         let why = "this gateway answers many other reads: ask again in a moment";
         let _turn = turn(&self.reads, limits::READ_WAIT, why).await?;
         let told = self.nodes.client(Share::Reads).ask(api::GetProviderRequest {}).await?;
@@ -53,21 +53,21 @@ impl Server {
     }
 
     /// Redirects the browser to the provider.
-    pub(super) async fn go_to_provider(
+    pub(super) async fn redirect_to_provider(
         &self,
         pages: &Pages,
         query: &Query,
     ) -> Result<Response<Body>, Problem> {
-        let to = place(query.text("to").unwrap_or_default());
-        let (state, verifier) = (drawn(), drawn());
+        let to = sanitise_return_path(query.text("to").unwrap_or_default());
+        let (state, verifier) = (random_secret(), random_secret());
         let visit = format!("{state}.{verifier}.{to}");
-        let begin = Begin { redirect_uri: pages.here(BACK), state, verifier };
-        let mut response = match self.by_provider(Wanted::Begin(begin)).await {
+        let begin = Begin { redirect_uri: pages.here(CALLBACK_PATH), state, verifier };
+        let mut response = match self.call_provider(Wanted::Begin(begin)).await {
             Ok(Said::GoTo(provider)) => go(&provider)?,
             Ok(_) => return Err(odd()),
-            Err(status) => return go(&back(to, &status)),
+            Err(status) => return go(&sign_in_error_url(to, &status)),
         };
-        cookie::give_visit(pages, &visit, response.headers_mut());
+        cookie::set_oidc_state(pages, &visit, response.headers_mut());
         Ok(response)
     }
 
@@ -77,7 +77,7 @@ impl Server {
         pages: &Pages,
         route: &Route,
         head: &Parts,
-        guest: &Guest,
+        guest: &RemotePeer,
     ) -> Result<Response<Body>, Problem> {
         // Providers send extra parameters, which are ignored.
         let said = head.uri.query().unwrap_or_default().split('&');
@@ -92,21 +92,21 @@ impl Server {
         let state = visit.next().filter(|state| !state.is_empty());
         let verifier = visit.next().unwrap_or_default();
         let to = visit.next().unwrap_or_default();
-        let to = place(&to);
+        let to = sanitise_return_path(&to);
 
         let mut cookies = HeaderMap::new();
-        cookie::end_visit(pages, &mut cookies);
+        cookie::clear_oidc_state(pages, &mut cookies);
         let is_same = state.is_some_and(|state| query.text("state") == Some(state.as_str()));
         let outcome = match (query.text("code").filter(|_| is_same), pages.client_secret()) {
             (Some(code), Ok(client_secret)) => {
                 let finish = Finish {
-                    redirect_uri: pages.here(BACK),
+                    redirect_uri: pages.here(CALLBACK_PATH),
                     code: code.to_owned(),
                     verifier,
                     address: guest.address.to_string(),
                     client_secret,
                 };
-                self.by_provider(Wanted::Finish(finish)).await
+                self.call_provider(Wanted::Finish(finish)).await
             }
             (Some(_), Err(error)) => Err(Status::unavailable(error.to_string())),
             (None, _) => {
@@ -116,11 +116,11 @@ impl Server {
         };
         let mut response = match outcome {
             Ok(Said::Admitted(admitted)) => {
-                self.keep(pages, admitted, guest, &mut cookies)?;
+                self.set_session_cookies(pages, admitted, guest, &mut cookies)?;
                 go(to)?
             }
             Ok(_) => return Err(odd()),
-            Err(status) => go(&back(to, &status))?,
+            Err(status) => go(&sign_in_error_url(to, &status))?,
         };
         response.headers_mut().extend(cookies);
         Ok(response)
@@ -131,7 +131,7 @@ impl Server {
         &self,
         pages: &Pages,
         head: &Parts,
-        guest: &Guest,
+        guest: &RemotePeer,
     ) -> Result<Response<Body>, Problem> {
         let session = cookie::session(pages, &head.headers).ok_or_else(Problem::not_signed_in)?;
         let refresh_token = cookie::renewal(pages, &head.headers);
@@ -146,7 +146,7 @@ impl Server {
         match tunnel::talk(&self.work(), &Wanted::Renew(renew)).await {
             Ok(Said::Admitted(admitted)) => {
                 let mut cookies = HeaderMap::new();
-                let person = self.keep(pages, admitted, guest, &mut cookies)?;
+                let person = self.set_session_cookies(pages, admitted, guest, &mut cookies)?;
                 let mut response = ok(&self.shown(pages, &person));
                 response.headers_mut().extend(cookies);
                 Ok(response)
@@ -166,7 +166,7 @@ impl Server {
 
     /// Redirects a signed-out user to the provider's sign-out page. Other sites cannot trigger
     /// this, since browsers would not send the cookie.
-    pub(super) async fn leave_provider(
+    pub(super) async fn sign_out_at_provider(
         &self,
         pages: &Pages,
         headers: &HeaderMap,
@@ -175,19 +175,19 @@ impl Server {
             let refresh_token = cookie::renewal(pages, headers)?;
             let client_secret = pages.client_secret().ok()?;
             let leave = Leave { refresh_token, return_to: pages.here("/"), client_secret };
-            match self.by_provider(Wanted::Leave(leave)).await {
+            match self.call_provider(Wanted::Leave(leave)).await {
                 Ok(Said::GoTo(provider)) => Some(provider),
                 _ => None,
             }
         };
-        let way_out = timeout(WAY_OUT_WITHIN, way_out).await.ok().flatten();
+        let way_out = timeout(SIGN_OUT_URL_TIMEOUT, way_out).await.ok().flatten();
         let mut response = go(way_out.as_deref().unwrap_or(PAGES[0]))?;
-        cookie::end_renewal(pages, headers, response.headers_mut());
+        cookie::clear_refresh_token(pages, headers, response.headers_mut());
         Ok(response)
     }
 
     /// Has a node call the provider, once a sign-in permit is free.
-    async fn by_provider(&self, wanted: Wanted) -> Result<Said, Status> {
+    async fn call_provider(&self, wanted: Wanted) -> Result<Said, Status> {
         let why = "many people sign in at this moment: try again";
         let turn = turn(&self.sign_ins, limits::SIGN_IN_WAIT, why).await;
         let _turn = turn.map_err(|_| Status::resource_exhausted(why))?;
@@ -199,16 +199,16 @@ impl Server {
     }
 
     /// Sets the session and refresh token cookies.
-    fn keep(
+    fn set_session_cookies(
         &self,
         pages: &Pages,
         admitted: Admitted,
-        guest: &Guest,
+        guest: &RemotePeer,
         cookies: &mut HeaderMap,
     ) -> Result<api::Person, Problem> {
         let Admitted { signed_in, refresh_token } = admitted;
         let person = self.remember(pages, signed_in.unwrap_or_default(), guest, cookies)?;
-        if !cookie::give_renewal(pages, &refresh_token, cookies) {
+        if !cookie::set_refresh_token(pages, &refresh_token, cookies) {
             let why = "the refresh token of the OpenID provider is too long for a browser";
             tracing::error!(bytes = refresh_token.len(), "{why}");
             return Err(Problem::new(StatusCode::BAD_GATEWAY, "node-failed", why));
@@ -218,20 +218,20 @@ impl Server {
 }
 
 /// Generates a random secret of 43 base64url characters.
-fn drawn() -> String {
+fn random_secret() -> String {
     BASE64URL_NOPAD.encode(&rand::random::<[u8; 32]>())
 }
 
 /// Returns `text` if it is one of the web app's pages with an optional fragment, otherwise the
 /// first page.
-fn place(text: &str) -> &str {
+fn sanitise_return_path(text: &str) -> &str {
     let (page, rest) = text.split_at(text.find('#').unwrap_or(text.len()));
-    let is_plain = rest.len() <= PLACE_BYTES_MAX && rest.bytes().all(|b| b.is_ascii_graphic());
+    let is_plain = rest.len() <= FRAGMENT_BYTES_MAX && rest.bytes().all(|b| b.is_ascii_graphic());
     if is_plain && PAGES.contains(&page) { text } else { PAGES[0] }
 }
 
 /// Returns the URL of the page that explains why sign-in failed.
-fn back(to: &str, why: &Status) -> String {
+fn sign_in_error_url(to: &str, why: &Status) -> String {
     let page = to.split('#').next().unwrap_or_default();
     let why = match why.code() {
         Code::Unauthenticated => "no",
@@ -264,9 +264,9 @@ mod tests {
     #[test]
     fn return_address_cannot_redirect_to_other_site() {
         for ours in ["/", "/floor", "/wall#queues=billing", "/floor#report?time=today&by=%D0%B0"] {
-            assert_eq!(place(ours), ours);
+            assert_eq!(sanitise_return_path(ours), ours);
         }
-        let long = format!("/#{}", "a".repeat(PLACE_BYTES_MAX));
+        let long = format!("/#{}", "a".repeat(FRAGMENT_BYTES_MAX));
         for other in [
             "",
             "https://example.net/",
@@ -277,9 +277,12 @@ mod tests {
             "/#a\r\nSet-Cookie: b",
             &long,
         ] {
-            assert_eq!(place(other), "/", "{other}");
+            assert_eq!(sanitise_return_path(other), "/", "{other}");
         }
-        assert_eq!(back("/wall#queues=a", &Status::unauthenticated("no")), "/wall#refused=no");
+        assert_eq!(
+            sign_in_error_url("/wall#queues=a", &Status::unauthenticated("no")),
+            "/wall#refused=no"
+        );
     }
 
     proptest! {
@@ -288,7 +291,7 @@ mod tests {
         #[test]
         fn any_return_address_maps_to_own_page(text in texts()) {
             for wanted in [text.clone(), format!("/{text}"), format!("/floor#{text}")] {
-                let to = place(&wanted);
+                let to = sanitise_return_path(&wanted);
                 prop_assert!(PAGES.contains(&to.split('#').next().unwrap_or_default()), "{to}");
                 prop_assert!(go(to).is_ok(), "{to}");
             }

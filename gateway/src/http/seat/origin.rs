@@ -21,9 +21,9 @@ use crate::http::problem::Problem;
 
 /// Minimum number of labels in the gateways' common domain. Browsers reject cookies for a bare
 /// `example`.
-const DOMAIN_PARTS_MIN: usize = 2;
+const DOMAIN_LABELS_MIN: usize = 2;
 /// How long a browser may cache a CORS preflight, in seconds.
-const REMEMBERED_S: &str = "7200";
+const PREFLIGHT_MAX_AGE_S: &str = "7200";
 
 /// The web app's origins and cookie domain.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,7 +40,7 @@ pub struct Pages {
 /// The unvalidated `[pages]` section.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(crate) struct WrittenPages {
+pub(crate) struct RawPagesConfig {
     address: String,
     #[serde(default)]
     others: Vec<String>,
@@ -101,7 +101,7 @@ fn ipv6(host: &str) -> Option<Ipv6Addr> {
     host.strip_prefix('[')?.strip_suffix(']')?.parse().ok()
 }
 
-impl WrittenPages {
+impl RawPagesConfig {
     /// Validates the section. `has_certificate` is whether the gateway serves HTTPS. Relative paths
     /// are resolved against `folder`.
     pub(crate) fn check(self, has_certificate: bool, folder: &Path) -> Result<Pages, String> {
@@ -154,7 +154,7 @@ fn common_domain(all: &[Origin]) -> Result<Option<String>, String> {
         let same = parts.take_while(|(part, known)| part == *known).count();
         common.truncate(same);
     }
-    if common.len() < DOMAIN_PARTS_MIN || all.iter().any(Origin::is_ip) {
+    if common.len() < DOMAIN_LABELS_MIN || all.iter().any(Origin::is_ip) {
         return Err("the names in `pages` end alike, in two parts at least, as kyiv.desk.example and lviv.desk.example: \
                     otherwise nobody who has signed in at one is known at the other"
             .to_owned());
@@ -169,7 +169,7 @@ impl Pages {
         let others = others.iter().map(|other| (*other).to_owned()).collect();
         let has_certificate = address.starts_with("https");
         let address = address.to_owned();
-        let written = WrittenPages { address, others, client_secret_file: None };
+        let written = RawPagesConfig { address, others, client_secret_file: None };
         written.check(has_certificate, Path::new(""))
     }
 
@@ -234,7 +234,7 @@ impl Pages {
 
     /// Returns whether browsers would send the session cookie to `url`: its host is a gateway's, on
     /// any port, or is within the cookie's domain.
-    pub(in crate::http) fn gives_session_to(&self, url: &str) -> bool {
+    pub(in crate::http) fn is_in_cookie_scope(&self, url: &str) -> bool {
         let end = url.find("://").map_or(0, |at| at + 3);
         let end = url[end..].find(['/', '?', '#']).map_or(url.len(), |at| end + at);
         let Some(Origin { host, .. }) = Origin::parse(&url[..end]) else { return true };
@@ -247,7 +247,7 @@ impl Pages {
     }
 
     /// Returns whether `origin` is another site's gateway.
-    fn is_other(&self, origin: &HeaderValue) -> bool {
+    fn is_peer_gateway(&self, origin: &HeaderValue) -> bool {
         self.gateways.iter().skip(1).any(|known| known.as_bytes() == origin.as_bytes())
     }
 
@@ -256,13 +256,13 @@ impl Pages {
         &self,
         origin: Option<&HeaderValue>,
     ) -> Option<Response<Body>> {
-        origin.filter(|origin| self.is_other(origin))?;
+        origin.filter(|origin| self.is_peer_gateway(origin))?;
         let mut response = no_content();
         let headers = response.headers_mut();
         headers.insert(ACCESS_CONTROL_ALLOW_METHODS, HeaderValue::from_static("GET, POST"));
         let allowed = HeaderValue::from_static("content-type, idempotency-key");
         headers.insert(ACCESS_CONTROL_ALLOW_HEADERS, allowed);
-        headers.insert(ACCESS_CONTROL_MAX_AGE, HeaderValue::from_static(REMEMBERED_S));
+        headers.insert(ACCESS_CONTROL_MAX_AGE, HeaderValue::from_static(PREFLIGHT_MAX_AGE_S));
         Some(response)
     }
 
@@ -271,7 +271,7 @@ impl Pages {
         if self.gateways.len() > 1 {
             headers.append(VARY, HeaderValue::from_static("origin"));
         }
-        if let Some(origin) = origin.filter(|origin| self.is_other(origin)) {
+        if let Some(origin) = origin.filter(|origin| self.is_peer_gateway(origin)) {
             headers.insert(ACCESS_CONTROL_ALLOW_ORIGIN, origin.clone());
             headers.insert(ACCESS_CONTROL_ALLOW_CREDENTIALS, HeaderValue::from_static("true"));
             headers.insert(ACCESS_CONTROL_EXPOSE_HEADERS, HeaderValue::from_static("retry-after"));

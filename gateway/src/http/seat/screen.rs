@@ -16,16 +16,19 @@ use crate::http::problem::Problem;
 use crate::http::visit::Visit;
 
 /// The principal that owns all wallboard keys. It has only the wallboard role.
-const SCREENS: &str = "wallboards";
+const WALLBOARD_PRINCIPAL: &str = "wallboards";
 
 impl Visit {
     /// Creates a key for the wallboard at `address`, valid until revoked.
-    pub(super) async fn make_screen(&self, address: IpAddr) -> Result<ProgramKey, Problem> {
-        self.check_owner().await?;
+    pub(super) async fn create_wallboard_key(
+        &self,
+        address: IpAddr,
+    ) -> Result<ProgramKey, Problem> {
+        self.check_wallboard_principal().await?;
         // Each wallboard gets its own key, so no request is a retry.
         let once = Once::default();
         let owner = PutPrincipal {
-            principal: SCREENS.to_owned(),
+            principal: WALLBOARD_PRINCIPAL.to_owned(),
             roles: vec![stored::Role::Wallboard.into()],
             site: None,
             expected: None,
@@ -34,7 +37,7 @@ impl Visit {
         self.make(&once, None, owner).await?;
         let key = ProgramKey::draw();
         let put = PutSshKey {
-            principal: SCREENS.to_owned(),
+            principal: WALLBOARD_PRINCIPAL.to_owned(),
             key: key.public().as_str().to_owned(),
             name: format!("screen at {address}"),
             expires_ms: None,
@@ -46,10 +49,10 @@ impl Visit {
     }
 
     /// Fails if the principal already exists with other roles, which would be overwritten.
-    async fn check_owner(&self) -> Result<(), Problem> {
+    async fn check_wallboard_principal(&self) -> Result<(), Problem> {
         let ask = api::ListIdentitiesRequest {
             linearizable: true,
-            principal: Some(SCREENS.to_owned()),
+            principal: Some(WALLBOARD_PRINCIPAL.to_owned()),
             ..api::ListIdentitiesRequest::default()
         };
         let known = self.ask(ask).await?.identities;

@@ -35,7 +35,7 @@ use serde_json::{Value, json};
 use tokio::sync::{mpsc, oneshot, watch};
 use tokio::time::{Instant, sleep_until};
 
-use super::calls::session_of;
+use super::calls::session_epoch_of;
 use super::state::State;
 use crate::http::answer::{Body, event_stream};
 use crate::http::limits::Share;
@@ -48,28 +48,28 @@ use crate::nodes::Outages;
 /// How long a session survives without a workspace.
 const LINGER: Duration = Duration::from_secs(10);
 /// The keep-alive interval. A workspace fails over after three missed keep-alives.
-const BEAT_EVERY: Duration = Duration::from_millis(500);
+const KEEP_ALIVE_INTERVAL: Duration = Duration::from_millis(500);
 /// How long sessions may be opened after a workspace connects, or after a check for a newer
 /// session.
-const OPENED_WITHIN: Duration = Duration::from_secs(5);
+const SESSION_OPEN_WINDOW: Duration = Duration::from_secs(5);
 /// Timeout for the check for a newer session.
-const LOOK_WITHIN: Duration = Duration::from_secs(2);
+const SESSION_CHECK_TIMEOUT: Duration = Duration::from_secs(2);
 /// Timeout for that check on an island. No other node can respond until the site switches sides,
 /// which it does within this time.
-const LOOK_ON_ISLAND_WITHIN: Duration = Duration::from_secs(90);
+const ISLAND_CHECK_TIMEOUT: Duration = Duration::from_secs(90);
 /// Timeout for an action, long enough for an election.
 const PATIENCE: Duration = Duration::from_secs(5);
 /// Maximum queued requests per session.
-const ORDERS_MAX: usize = 32;
+const REQUESTS_MAX: usize = 32;
 /// Attempts to connect to a session, which may be ending at the same moment.
-const TRIES: usize = 3;
+const ATTEMPTS_MAX: usize = 3;
 
 type Outcome = Result<Committed, ClientError>;
 
 /// A workspace's request to its session.
-enum Order {
+enum WorkspaceRequest {
     /// A workspace connects, with its previous session, or `None` if freshly loaded.
-    Connect(Option<u64>, oneshot::Sender<PageStream>),
+    Connect(Option<u64>, oneshot::Sender<WorkspaceStream>),
     /// Performs an action, unless its deadline passes first.
     Do(Box<Request>, Option<Instant>, oneshot::Sender<Outcome>),
     /// Logs the agent out as part of signing out.
@@ -78,10 +78,12 @@ enum Order {
 
 /// The agent sessions on this gateway, by the user's sign-in session.
 #[derive(Default)]
-pub(in crate::http) struct Desks(Mutex<HashMap<PublicKey, mpsc::Sender<Order>>>);
+pub(in crate::http) struct WorkspaceSessions(
+    Mutex<HashMap<PublicKey, mpsc::Sender<WorkspaceRequest>>>,
+);
 
-impl Desks {
-    fn all(&self) -> MutexGuard<'_, HashMap<PublicKey, mpsc::Sender<Order>>> {
+impl WorkspaceSessions {
+    fn all(&self) -> MutexGuard<'_, HashMap<PublicKey, mpsc::Sender<WorkspaceRequest>>> {
         // Poisoning is harmless: each change is a single insertion or removal.
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -94,11 +96,11 @@ impl Desks {
         agent: &str,
         secret: &SessionSecret,
         before: Option<u64>,
-    ) -> Result<PageStream, Problem> {
-        for _ in 0..TRIES {
+    ) -> Result<WorkspaceStream, Problem> {
+        for _ in 0..ATTEMPTS_MAX {
             let desk = self.desk(nodes, agent, secret)?;
             let (reply, page_stream) = oneshot::channel();
-            if desk.send(Order::Connect(before, reply)).await.is_ok()
+            if desk.send(WorkspaceRequest::Connect(before, reply)).await.is_ok()
                 && let Ok(page_stream) = page_stream.await
             {
                 return Ok(page_stream);
@@ -113,14 +115,14 @@ impl Desks {
         nodes: &Arc<Nodes>,
         agent: &str,
         secret: &SessionSecret,
-    ) -> Result<mpsc::Sender<Order>, ClientError> {
+    ) -> Result<mpsc::Sender<WorkspaceRequest>, ClientError> {
         let key = secret.public();
         let mut all = self.all();
         if let Some(desk) = all.get(&key).filter(|desk| !desk.is_closed()) {
             return Ok(desk.clone());
         }
-        let desk = Desk::new(nodes.clone(), agent, secret.clone())?;
-        let (orders, ordered) = mpsc::channel(ORDERS_MAX);
+        let desk = WorkspaceSession::new(nodes.clone(), agent, secret.clone())?;
+        let (orders, ordered) = mpsc::channel(REQUESTS_MAX);
         all.insert(key.clone(), orders.clone());
         let desks = self.clone();
         tokio::spawn(async move {
@@ -141,18 +143,18 @@ impl Desks {
         request: Request,
         ends: Option<Instant>,
     ) -> Option<Outcome> {
-        self.order(key, |reply| Order::Do(Box::new(request), ends, reply)).await
+        self.order(key, |reply| WorkspaceRequest::Do(Box::new(request), ends, reply)).await
     }
 
     /// Logs the agent out as part of signing out. Returns `None` if there is no session.
     pub(super) async fn sign_out(&self, key: &PublicKey) -> Option<Outcome> {
-        self.order(key, Order::SignOut).await
+        self.order(key, WorkspaceRequest::SignOut).await
     }
 
     async fn order(
         &self,
         key: &PublicKey,
-        order: impl FnOnce(oneshot::Sender<Outcome>) -> Order,
+        order: impl FnOnce(oneshot::Sender<Outcome>) -> WorkspaceRequest,
     ) -> Option<Outcome> {
         let desk = self.all().get(key).cloned()?;
         let (reply, outcome) = oneshot::channel();
@@ -165,7 +167,7 @@ impl Desks {
 
 /// The state published to a session's workspaces.
 #[derive(Clone)]
-struct Shown {
+struct PublishedState {
     /// The number of the workspace that connected last. The streams of all others end.
     page: u64,
     what: What,
@@ -192,7 +194,7 @@ struct Asked {
     ends: Option<Instant>,
 }
 
-struct Desk {
+struct WorkspaceSession {
     nodes: Arc<Nodes>,
     lane: Arc<Lane>,
     agent: String,
@@ -216,7 +218,7 @@ struct Desk {
     /// Whether the agent is being logged out as part of signing out.
     signs_out: bool,
     pages: u64,
-    shown: watch::Sender<Shown>,
+    shown: watch::Sender<PublishedState>,
     /// The time until which sessions may be opened.
     opens_until: Instant,
     /// When the session ends unless a workspace connects, or `None` while one is connected.
@@ -229,7 +231,7 @@ fn desktop(agent: &str, secret: &SessionSecret, lane: &Lane) -> Desktop {
         .with_placement(lane.placement.clone())
 }
 
-impl Desk {
+impl WorkspaceSession {
     fn new(nodes: Arc<Nodes>, agent: &str, secret: SessionSecret) -> Result<Self, ClientError> {
         let (side, lane) = (nodes.side(), nodes.lane()?);
         let now = Instant::now();
@@ -249,24 +251,24 @@ impl Desk {
             acts: HashMap::new(),
             signs_out: false,
             pages: 0,
-            shown: watch::Sender::new(Shown { page: 0, what: What::Nothing }),
-            opens_until: now + OPENED_WITHIN,
+            shown: watch::Sender::new(PublishedState { page: 0, what: What::Nothing }),
+            opens_until: now + SESSION_OPEN_WINDOW,
             ends: Some(now + LINGER),
         })
     }
 
-    async fn run(mut self, mut orders: mpsc::Receiver<Order>) {
+    async fn run(mut self, mut orders: mpsc::Receiver<WorkspaceRequest>) {
         loop {
             let ends = self.ends;
-            let late = self.drop_late(Instant::now());
+            let late = self.cancel_expired(Instant::now());
             tokio::select! {
                 order = orders.recv() => match order {
                     Some(order) => self.take(order),
                     None => return,
                 },
                 news = self.desktop.next(), if !self.is_broken => if !self.handle_news(news) { return },
-                is_free = looked(&mut self.look) => if !self.judge(is_free) { return },
-                Ok(()) = self.outages.changed() => if self.state.is_some() { self.show() },
+                is_free = await_session_check(&mut self.look) => if !self.judge(is_free) { return },
+                Ok(()) = self.outages.changed() => if self.state.is_some() { self.publish_state() },
                 Ok(()) = self.side.changed() => self.go_over(),
                 () = sleep_until(late.unwrap_or_else(Instant::now)), if late.is_some() => {}
                 () = self.shown.closed(), if ends.is_none() => {
@@ -279,24 +281,24 @@ impl Desk {
 
     // -- Pages ----------------------------------------------------------------------------------------
 
-    fn take(&mut self, order: Order) {
+    fn take(&mut self, order: WorkspaceRequest) {
         match order {
-            Order::Connect(before, reply) => {
+            WorkspaceRequest::Connect(before, reply) => {
                 let page_stream = self.connect(before);
                 // The workspace may have disconnected.
                 let _ = reply.send(page_stream);
             }
-            Order::Do(request, ends, reply) => self.ask(*request, Asked { reply, ends }),
-            Order::SignOut(reply) => {
+            WorkspaceRequest::Do(request, ends, reply) => self.ask(*request, Asked { reply, ends }),
+            WorkspaceRequest::SignOut(reply) => {
                 self.signs_out = true;
                 self.ask(Request::LogOut(LogOut {}), Asked { reply, ends: None });
             }
         }
     }
 
-    fn connect(&mut self, before: Option<u64>) -> PageStream {
+    fn connect(&mut self, before: Option<u64>) -> WorkspaceStream {
         self.pages += 1;
-        self.opens_until = Instant::now() + OPENED_WITHIN;
+        self.opens_until = Instant::now() + SESSION_OPEN_WINDOW;
         self.ends = None;
         self.look = None;
         match before {
@@ -304,16 +306,16 @@ impl Desk {
             Some(before) => {
                 // This gateway may have opened a later session for the same workspace.
                 self.epoch = self.epoch.max(before);
-                self.look_for_agent();
+                self.start_session_check();
             }
             None => {
                 self.is_broken = false;
-                self.move_on();
+                self.switch_nodes();
             }
         }
         let shown = self.shown.subscribe();
-        self.show();
-        PageStream {
+        self.publish_state();
+        WorkspaceStream {
             shown,
             page: self.pages,
             beats_at: Instant::now(),
@@ -325,10 +327,10 @@ impl Desk {
     /// Switches to the cluster's current nodes, since all old ones may be gone. Does nothing while
     /// actions are pending, or if the nodes are unchanged, since the desktop knows which of them
     /// were unresponsive.
-    fn move_on(&mut self) {
+    fn switch_nodes(&mut self) {
         if self.desktop.pending() == 0
             && let Ok(lane) = self.nodes.lane()
-            && !lane.has_nodes_of(&self.lane)
+            && !lane.has_same_nodes(&self.lane)
         {
             self.desktop = desktop(&self.agent, &self.secret, &lane);
             self.lane = lane;
@@ -342,7 +344,7 @@ impl Desk {
         self.desktop.go_over(lane.endpoints.clone());
         (self.lane, self.state, self.is_broken) = (lane, None, true);
         if self.ends.is_none() {
-            self.look_for_agent();
+            self.start_session_check();
         }
     }
 
@@ -358,7 +360,7 @@ impl Desk {
 
     /// Cancels actions past their deadline, even while no session is open. Returns the next
     /// deadline.
-    fn drop_late(&mut self, now: Instant) -> Option<Instant> {
+    fn cancel_expired(&mut self, now: Instant) -> Option<Instant> {
         let is_late = |asked: &Asked| asked.ends.is_some_and(|ends| ends <= now);
         for (tag, asked) in self.acts.extract_if(|_, asked| is_late(asked)) {
             if let Some(outcome) = self.desktop.give_up(tag) {
@@ -370,8 +372,8 @@ impl Desk {
     }
 
     /// Publishes the agent's current state and the site outages.
-    fn show(&self) {
-        self.tell(match &self.state {
+    fn publish_state(&self) {
+        self.notify_workspaces(match &self.state {
             Some(state) => {
                 let mut state = state.json();
                 state["through"] = json!(self.through);
@@ -383,8 +385,8 @@ impl Desk {
         });
     }
 
-    fn tell(&self, what: What) {
-        self.shown.send_replace(Shown { page: self.pages, what });
+    fn notify_workspaces(&self, what: What) {
+        self.shown.send_replace(PublishedState { page: self.pages, what });
     }
 
     // -- The cluster ----------------------------------------------------------------------------------
@@ -412,16 +414,16 @@ impl Desk {
             }
             DesktopNews::Broken { endpoint, why } => {
                 tracing::debug!(agent = self.agent, endpoint, why, "a page's session broke");
-                self.broke();
+                self.on_disconnect();
                 return true;
             }
             DesktopNews::Over { why, by } => {
                 tracing::debug!(agent = self.agent, why = why.as_str_name(), "a session is over");
-                self.tell(What::Over { why: reason(why, self.signs_out), by });
+                self.notify_workspaces(What::Over { why: reason(why, self.signs_out), by });
                 return false;
             }
         }
-        self.show();
+        self.publish_state();
         true
     }
 
@@ -432,7 +434,7 @@ impl Desk {
         }
     }
 
-    fn broke(&mut self) {
+    fn on_disconnect(&mut self) {
         let was_open = self.state.take().is_some();
         if self.ends.is_none() && Instant::now() < self.opens_until {
             // Another node may open a session.
@@ -440,19 +442,20 @@ impl Desk {
         }
         self.is_broken = true;
         if self.ends.is_none() && (was_open || self.nodes.is_island()) {
-            self.look_for_agent();
+            self.start_session_check();
         } else {
-            self.tell(What::Broken);
+            self.notify_workspaces(What::Broken);
         }
     }
 
     /// Starts checking whether the agent has a newer session than the last one here.
-    fn look_for_agent(&mut self) {
-        let within = if self.nodes.is_island() { LOOK_ON_ISLAND_WITHIN } else { LOOK_WITHIN };
-        let client = self.nodes.client_of_people(Share::Writes).within(within);
+    fn start_session_check(&mut self) {
+        let within =
+            if self.nodes.is_island() { ISLAND_CHECK_TIMEOUT } else { SESSION_CHECK_TIMEOUT };
+        let client = self.nodes.client_for_users(Share::Writes).within(within);
         let (agent, epoch) = (self.agent.clone(), self.epoch);
         let look = async move {
-            let now = session_of(&client, &agent).await.ok()?;
+            let now = session_epoch_of(&client, &agent).await.ok()?;
             // An island may or may not have merged its sessions yet.
             Some(now.is_none_or(|now| now <= epoch))
         };
@@ -466,19 +469,19 @@ impl Desk {
         match is_free {
             Some(true) if self.ends.is_none() => {
                 self.is_broken = false;
-                self.opens_until = Instant::now() + OPENED_WITHIN;
-                self.move_on();
+                self.opens_until = Instant::now() + SESSION_OPEN_WINDOW;
+                self.switch_nodes();
             }
             Some(false) => {
-                self.tell(What::Over { why: reason(Why::TakenOver, false), by: None });
+                self.notify_workspaces(What::Over { why: reason(Why::TakenOver, false), by: None });
             }
-            Some(true) | None => self.tell(What::Broken),
+            Some(true) | None => self.notify_workspaces(What::Broken),
         }
         is_free != Some(false)
     }
 }
 
-async fn looked(look: &mut Option<BoxFuture<'static, Option<bool>>>) -> Option<bool> {
+async fn await_session_check(look: &mut Option<BoxFuture<'static, Option<bool>>>) -> Option<bool> {
     match look {
         Some(look) => look.as_mut().await,
         None => std::future::pending().await,
@@ -500,8 +503,8 @@ fn event(name: &str, data: &Value) -> Bytes {
 }
 
 /// The event stream of one workspace.
-pub(in crate::http) struct PageStream {
-    shown: watch::Receiver<Shown>,
+pub(in crate::http) struct WorkspaceStream {
+    shown: watch::Receiver<PublishedState>,
     page: u64,
     /// When the next keep-alive is due.
     beats_at: Instant,
@@ -509,7 +512,7 @@ pub(in crate::http) struct PageStream {
     is_over: bool,
 }
 
-impl PageStream {
+impl WorkspaceStream {
     /// Builds the streaming response. `permit` is released when the workspace disconnects.
     pub(super) fn answer(self, permit: Permit<PublicKey>) -> Response<Body> {
         event_stream(stream::unfold((self, permit), |(mut page_stream, permit)| async move {
@@ -529,7 +532,7 @@ impl PageStream {
                 biased;
                 changed = self.shown.changed() => {
                     changed.ok()?;
-                    let Shown { page, what } = self.shown.borrow_and_update().clone();
+                    let PublishedState { page, what } = self.shown.borrow_and_update().clone();
                     let (why, by) = match what {
                         _ if page != self.page => ("taken-over", None),
                         What::Nothing => continue,
@@ -544,7 +547,7 @@ impl PageStream {
                     return Some(event("over", &json!({ "why": why, "by": by })));
                 }
                 () = sleep_until(self.beats_at) => {
-                    self.beats_at = Instant::now() + BEAT_EVERY;
+                    self.beats_at = Instant::now() + KEEP_ALIVE_INTERVAL;
                     return Some(event("beat", &json!({ "now": time(now_ms()), "drops_late": true })));
                 }
             }
@@ -561,13 +564,13 @@ mod tests {
     use crate::http::seat::tests::node::{Node, secret};
 
     /// Creates a session on a gateway whose site is on `side`.
-    async fn desk(side: impl FnOnce(String) -> Side) -> Desk {
+    async fn desk(side: impl FnOnce(String) -> Side) -> WorkspaceSession {
         let (_, identity) = Node::start().await;
         // The side never changes.
         let (_, side) = watch::channel(side(identity.endpoints[0].clone()));
         let nodes = Arc::new(Nodes::known(identity, PATIENCE, 3).following(side));
         let secret = SessionSecret::parse(&secret("agent")).expect("a secret");
-        Desk::new(nodes, "agent", secret).expect("a node")
+        WorkspaceSession::new(nodes, "agent", secret).expect("a node")
     }
 
     fn opened() -> DesktopNews {
@@ -585,7 +588,7 @@ mod tests {
         let _page = desk.connect(None);
         assert!(desk.handle_news(opened()));
         for _ in 0..2 {
-            tokio::time::advance(2 * OPENED_WITHIN).await;
+            tokio::time::advance(2 * SESSION_OPEN_WINDOW).await;
             assert!(desk.handle_news(broken()) && desk.look.is_some(), "no other city knows more");
             assert!(desk.judge(Some(true)));
         }
@@ -600,11 +603,11 @@ mod tests {
         assert!(!desk.is_broken, "the page was there a moment ago");
 
         // The workspace may have failed over to another site since.
-        tokio::time::advance(2 * OPENED_WITHIN).await;
+        tokio::time::advance(2 * SESSION_OPEN_WINDOW).await;
         assert!(desk.handle_news(opened()) && desk.handle_news(broken()));
         assert!(desk.is_broken && desk.look.is_some());
         assert!(desk.judge(Some(true)) && !desk.is_broken);
-        tokio::time::advance(2 * OPENED_WITHIN).await;
+        tokio::time::advance(2 * SESSION_OPEN_WINDOW).await;
         assert!(desk.handle_news(broken()) && desk.look.is_none(), "no node opens another");
         assert_eq!(page.next().await.as_deref(), Some(&b"retry: 300\n\n"[..]));
         assert_eq!(page.next().await, Some(event("cut-off", &json!({}))), "it goes elsewhere");

@@ -22,14 +22,14 @@ use tonic::transport::Channel;
 use super::calls::is_elsewhere;
 
 /// Timeout for a node's first message.
-const NODE_WITHIN: Duration = Duration::from_secs(3);
+const NODE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Timeout for connecting to the provider.
-const CONNECT_WITHIN: Duration = Duration::from_secs(4);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(4);
 /// Timeout for a whole call. Nodes time out slightly earlier.
-const CALL_WITHIN: Duration = Duration::from_secs(16);
+const CALL_TIMEOUT: Duration = Duration::from_secs(16);
 /// Maximum number of chunks buffered for the node.
-const PARTS_MAX: usize = 8;
-const PART_BYTES_MAX: usize = 16 << 10;
+const CHUNKS_MAX: usize = 8;
+const CHUNK_BYTES_MAX: usize = 16 << 10;
 
 /// The next input to the relay.
 enum Heard {
@@ -44,8 +44,8 @@ pub(super) async fn talk(client: &Client, wanted: &Wanted) -> Result<Said, Statu
     let mut last = Status::unavailable("no node answers");
     for (address, channel) in client.nodes_to_ask() {
         let mut has_asked = false;
-        let call = carry(channel.clone(), wanted.clone(), &mut has_asked);
-        let status = match timeout(CALL_WITHIN, call).await {
+        let call = relay(channel.clone(), wanted.clone(), &mut has_asked);
+        let status = match timeout(CALL_TIMEOUT, call).await {
             Ok(Ok(said)) => return Ok(said),
             Ok(Err(status)) => status,
             Err(_) => Status::deadline_exceeded("there is no answer in time"),
@@ -60,12 +60,12 @@ pub(super) async fn talk(client: &Client, wanted: &Wanted) -> Result<Said, Statu
 }
 
 /// Relays bytes between a node and the provider until the node has a result.
-async fn carry(channel: Channel, wanted: Wanted, has_asked: &mut bool) -> Result<Said, Status> {
-    let (say, said) = mpsc::channel(PARTS_MAX);
-    tell(&say, wanted).await;
+async fn relay(channel: Channel, wanted: Wanted, has_asked: &mut bool) -> Result<Said, Status> {
+    let (say, said) = mpsc::channel(CHUNKS_MAX);
+    send_to_node(&say, wanted).await;
     let said = stream::unfold(said, |mut said| async move { Some((said.recv().await?, said)) });
     let mut client = SignInClient::new(channel);
-    let begun = timeout(NODE_WITHIN, async {
+    let begun = timeout(NODE_TIMEOUT, async {
         let mut heard = client.with_provider(said).await?.into_inner();
         let first = heard.message().await?;
         Ok::<_, Status>((first, heard))
@@ -74,7 +74,7 @@ async fn carry(channel: Channel, wanted: Wanted, has_asked: &mut bool) -> Result
     let (first, mut heard) = begun?;
     let mut next = Heard::Node(first.and_then(|first| first.message).map(Box::new));
     let mut provider: Option<TcpStream> = None;
-    let mut part = vec![0; PART_BYTES_MAX];
+    let mut part = vec![0; CHUNK_BYTES_MAX];
     loop {
         match next {
             Heard::Node(Some(said)) => match *said {
@@ -82,12 +82,12 @@ async fn carry(channel: Channel, wanted: Wanted, has_asked: &mut bool) -> Result
                     *has_asked = true;
                     provider = match connect(&host, port).await {
                         Ok(stream) => {
-                            tell(&say, Wanted::Connected(Connected {})).await;
+                            send_to_node(&say, Wanted::Connected(Connected {})).await;
                             Some(stream)
                         }
                         Err(error) => {
                             tracing::warn!(%host, port, %error, "no connection to the OpenID provider");
-                            tell(&say, Wanted::Closed(error.to_string())).await;
+                            send_to_node(&say, Wanted::Closed(error.to_string())).await;
                             None
                         }
                     };
@@ -103,10 +103,10 @@ async fn carry(channel: Channel, wanted: Wanted, has_asked: &mut bool) -> Result
             Heard::Node(None) => return Err(Status::internal("the node gave no answer")),
             Heard::Provider(0) => {
                 provider = None;
-                tell(&say, Wanted::Closed(String::new())).await;
+                send_to_node(&say, Wanted::Closed(String::new())).await;
             }
             Heard::Provider(read) => {
-                tell(&say, Wanted::Data(Bytes::copy_from_slice(&part[..read]))).await;
+                send_to_node(&say, Wanted::Data(Bytes::copy_from_slice(&part[..read]))).await;
             }
         }
         let message = match &mut provider {
@@ -123,14 +123,14 @@ async fn carry(channel: Channel, wanted: Wanted, has_asked: &mut bool) -> Result
     }
 }
 
-async fn tell(node: &mpsc::Sender<WithProviderRequest>, message: Wanted) {
+async fn send_to_node(node: &mpsc::Sender<WithProviderRequest>, message: Wanted) {
     // A node that has stopped reading already has its result.
     let _ = node.send(WithProviderRequest { message: Some(message) }).await;
 }
 
 async fn connect(host: &str, port: u32) -> io::Result<TcpStream> {
     let port = u16::try_from(port).map_err(io::Error::other)?;
-    match timeout(CONNECT_WITHIN, TcpStream::connect((host, port))).await {
+    match timeout(CONNECT_TIMEOUT, TcpStream::connect((host, port))).await {
         Ok(stream) => stream,
         Err(_) => Err(io::ErrorKind::TimedOut.into()),
     }

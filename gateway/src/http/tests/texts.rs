@@ -25,7 +25,7 @@ proptest! {
         let item = stored::Attribute { name: "name".to_owned(), value: text.clone() };
         let encoded = stored::Attributes { items: vec![item] }.encode_to_vec();
         let status = api::ContactStatus { attributes: encoded.clone().into(), ..Default::default() };
-        let shown = json!(views::whole_contact(&status)).to_string();
+        let shown = json!(views::contact_detail(&status)).to_string();
         prop_assert!(!shown.contains(|c: char| c < ' '));
         let back: Value = serde_json::from_str(&shown).expect("JSON");
         prop_assert_eq!(&back["attributes"]["name"], &json!(text));

@@ -10,7 +10,7 @@ use http_body_util::BodyExt;
 use proto::api::v1 as api;
 use proto::api::v1::answer::Refused;
 use proto::stored::v1 as stored;
-use proto::stored::v1::agent_event::{Event as OfAgent, LoggedIn, Nothing as Nil};
+use proto::stored::v1::agent_event::{Event as AgentSummary, LoggedIn, Nothing as Nil};
 use proto::stored::v1::contact_event::{
     Accepted, BecameCallback, Connected, DispositionSet, Enqueued, Event as OfContact, Nothing,
     OfferEnded, Offered, Overflowed, Transferred,
@@ -136,15 +136,15 @@ fn events_match_released_format() {
     ];
     let of_agents = [
         (
-            OfAgent::LoggedIn(LoggedIn { site: text("lviv"), ..LoggedIn::default() }),
+            AgentSummary::LoggedIn(LoggedIn { site: text("lviv"), ..LoggedIn::default() }),
             "logged-in",
             json!({ "site": "lviv" }),
         ),
-        (OfAgent::LoggedOut(Nil {}), "logged-out", json!({})),
-        (OfAgent::Unreachable(Nil {}), "unreachable", json!({})),
-        (OfAgent::Offline(Nil {}), "offline", json!({})),
-        (OfAgent::Ready(Nil {}), "ready", json!({})),
-        (OfAgent::NotReady(stored::NotReadyReason::default()), "not-ready", json!({})),
+        (AgentSummary::LoggedOut(Nil {}), "logged-out", json!({})),
+        (AgentSummary::Unreachable(Nil {}), "unreachable", json!({})),
+        (AgentSummary::Offline(Nil {}), "offline", json!({})),
+        (AgentSummary::Ready(Nil {}), "ready", json!({})),
+        (AgentSummary::NotReady(stored::NotReadyReason::default()), "not-ready", json!({})),
     ];
     let of_contacts = of_contacts.map(|(event, kind, data)| {
         let about = stored::ContactEvent { contact: text("c-1"), event: Some(event) };

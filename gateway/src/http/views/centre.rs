@@ -252,7 +252,7 @@ fn served(queues: &[stored::Assignment]) -> BTreeMap<String, Grade> {
 }
 
 /// Returns the detailed view of an agent, with the data needed to plan moves.
-pub(in crate::http) fn whole_agent(status: &api::AgentStatus) -> Agent {
+pub(in crate::http) fn agent_detail(status: &api::AgentStatus) -> Agent {
     let usual = status.config.as_ref().map_or(&[][..], |config| &config.queues[..]);
     let details = Details { revision: status.revision, usual_queues: served(usual) };
     Agent { details: Some(details), ..agent(status) }
@@ -443,7 +443,7 @@ mod tests {
             "set_by": "olena", "revision": 5, "usual_queues": { "billing": 2 },
             "contacts": [{ "contact": "c-1", "queue": "billing", "state": "wrap-up" }],
         });
-        assert_eq!(json!(whole_agent(&status)), expected);
+        assert_eq!(json!(agent_detail(&status)), expected);
     }
 
     #[test]
@@ -544,13 +544,13 @@ mod tests {
             revision: 5,
             ..api::AgentStatus::default()
         };
-        let shown = json!(whole_agent(&status));
+        let shown = json!(agent_detail(&status));
         assert_eq!(shown["usual_queues"], json!({ "billing": 2 }));
         assert_eq!(shown["moved"]["queues"], json!({ "sales": 1 }));
         assert_eq!(shown["moved"]["until"], "2026-12-21T18:30:00.123Z");
         assert_eq!(shown["revision"], 5);
         status.moved = None;
-        assert_eq!(json!(whole_agent(&status))["moved"], Value::Null);
+        assert_eq!(json!(agent_detail(&status))["moved"], Value::Null);
     }
 
     #[test]

@@ -200,7 +200,7 @@ pub(in crate::http) fn contact(contact: &api::ContactStatus) -> Contact {
 }
 
 /// Returns the detailed view of a live contact.
-pub(in crate::http) fn whole_contact(contact: &api::ContactStatus) -> Contact {
+pub(in crate::http) fn contact_detail(contact: &api::ContactStatus) -> Contact {
     let notes = Some(contact.notes.clone()).filter(|notes| !notes.is_empty());
     Contact::Live(live(contact, Some(Details { ahead: contact.ahead, notes })))
 }
@@ -235,7 +235,7 @@ pub(in crate::http) fn closed(contact: &stored::ClosedContact) -> Contact {
 }
 
 /// Returns the view of a closed contact from its record.
-pub(in crate::http) fn closed_record(record: &stored::ContactRecord) -> Contact {
+pub(in crate::http) fn closed_contact(record: &stored::ContactRecord) -> Contact {
     Contact::Recorded { state: "closed".to_owned(), record: whole_record(record) }
 }
 
@@ -325,7 +325,7 @@ mod tests {
             "arrived_at": "2026-12-21T18:30:00.123Z", "agent": "anna",
             "attributes": { "customer": "A1" }, "ahead": 2, "notes": "asked for Anna",
         });
-        assert_eq!(json!(whole_contact(&status)), expected);
+        assert_eq!(json!(contact_detail(&status)), expected);
     }
 
     #[test]
@@ -381,7 +381,7 @@ mod tests {
         let encoded = stored::Attributes { items: vec![item] }.encode_to_vec();
         let status =
             api::ContactStatus { attributes: encoded.into(), ..api::ContactStatus::default() };
-        let text = json!(whole_contact(&status)).to_string();
+        let text = json!(contact_detail(&status)).to_string();
         assert!(!text.contains(['\r', '\n', '\0']), "{text}");
         let back: Value = serde_json::from_str(&text).expect("JSON");
         assert_eq!(back["attributes"]["from"], odd);

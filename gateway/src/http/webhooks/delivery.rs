@@ -35,17 +35,17 @@ use crate::http::views::now_ms;
 
 const DAY_MS: u64 = 86_400_000;
 /// How long delivery of an event is attempted. Nodes retain events for the same time.
-const GIVEN_UP_AFTER_MS: u64 = 3 * DAY_MS;
+const DELIVERY_TIMEOUT_MS: u64 = 3 * DAY_MS;
 /// How long the cluster remembers missed events after the receiver has been notified.
-const REMEMBERED_FOR_MS: u64 = DAY_MS;
+const MISSED_RETENTION_MS: u64 = DAY_MS;
 /// Maximum age at which an event is sent without checking for an erasure.
-const NEW_FOR_MS: u64 = 1_000;
+const FRESH_AGE_MS_MAX: u64 = 1_000;
 /// Interval at which expired events are dropped, and an undelivered missed-events notice is
 /// retried.
-const LOOK_EVERY: Duration = Duration::from_secs(60);
+const EXPIRY_INTERVAL: Duration = Duration::from_secs(60);
 
 /// An in-flight message.
-enum Sent {
+enum InFlightMessage {
     /// The next event of this contact or agent.
     Event(String),
     /// The notice that the receiver has missed these events.
@@ -54,7 +54,7 @@ enum Sent {
     Test,
 }
 
-type Answered = (Sent, Result<(), Refusal>);
+type DeliveryResult = (InFlightMessage, Result<(), Refusal>);
 
 pub(super) struct Delivery {
     nodes: Arc<Nodes>,
@@ -64,7 +64,7 @@ pub(super) struct Delivery {
     webhook: String,
     revision: u64,
     lanes: Lanes,
-    on_the_way: FuturesUnordered<BoxFuture<'static, Answered>>,
+    on_the_way: FuturesUnordered<BoxFuture<'static, DeliveryResult>>,
     /// The position up to which the log has been read, and its log time.
     read: (api::Token, u64),
     progress: stored::WebhookProgress,
@@ -103,36 +103,36 @@ impl Delivery {
     pub async fn run(mut self, mut reads: mpsc::Receiver<Read>) {
         if self.progress.tested != self.revision {
             let id = format!("test-{}-{}", self.webhook, self.revision);
-            let (id, body) = self.own_event(&id, "webhook.test", Data::Nothing {});
-            self.send(Sent::Test, id, body);
+            let (id, body) = self.meta_event(&id, "webhook.test", Data::Nothing {});
+            self.send(InFlightMessage::Test, id, body);
         }
         while !self.progress.gone {
             if self.next_look <= Instant::now() {
-                self.look();
+                self.expire_events();
             }
             while let Some(letter) = self.lanes.next(Instant::now()) {
                 self.send_event(letter);
             }
-            self.tell();
+            self.publish_progress();
             let due = self.lanes.due().map_or(self.next_look, |due| due.min(self.next_look));
             tokio::select! {
-                Some((sent, answer)) = self.on_the_way.next() => self.note(sent, answer),
+                Some((sent, answer)) = self.on_the_way.next() => self.on_response(sent, answer),
                 read = reads.recv(), if !self.lanes.is_full() => match read {
-                    Some(read) => self.take_in(read),
+                    Some(read) => self.on_read(read),
                     None => return,
                 },
                 () = sleep_until(due) => {}
             }
         }
-        self.tell();
+        self.publish_progress();
         pending().await
     }
 
     fn send_event(&self, letter: Letter) {
         let Letter { subject, id, stamp_ms, names, body, .. } = letter;
-        let has_waited = now_ms().abs_diff(stamp_ms) > NEW_FOR_MS;
+        let has_waited = now_ms().abs_diff(stamp_ms) > FRESH_AGE_MS_MAX;
         let Some(contact) = names.filter(|_| has_waited) else {
-            return self.send(Sent::Event(subject), id, body);
+            return self.send(InFlightMessage::Event(subject), id, body);
         };
         let withheld = stored::MissedEvents { from_ms: stamp_ms, to_ms: stamp_ms, told_ms: None };
         let (notice_id, notice) = self.missed_notice(withheld);
@@ -143,11 +143,11 @@ impl Delivery {
                 Ok(false) => receiver.take(&notice_id, notice).await,
                 Err(why) => Err(Refusal::Failed(why)),
             };
-            (Sent::Event(subject), answer)
+            (InFlightMessage::Event(subject), answer)
         }));
     }
 
-    fn send(&self, sent: Sent, id: String, body: Bytes) {
+    fn send(&self, sent: InFlightMessage, id: String, body: Bytes) {
         let receiver = self.receiver.clone();
         self.on_the_way.push(Box::pin(async move {
             let answer = receiver.take(&id, body).await;
@@ -156,7 +156,7 @@ impl Delivery {
     }
 
     /// Returns the message id and the body of an event about the webhook itself.
-    fn own_event(&self, id: &str, kind: &str, data: Data<'_>) -> (String, Bytes) {
+    fn meta_event(&self, id: &str, kind: &str, data: Data<'_>) -> (String, Bytes) {
         let (source, webhook) = (&self.source, &self.webhook);
         let event = CloudEvent::new((source, id.to_owned()), (kind, webhook), now_ms(), data);
         (message_id(id), event.json().into())
@@ -164,32 +164,33 @@ impl Delivery {
 
     fn missed_notice(&self, missed: stored::MissedEvents) -> (String, Bytes) {
         let id = format!("missed-{}-{}-{}", self.webhook, missed.from_ms, missed.to_ms);
-        self.own_event(&id, "webhook.events-missed", Data::Missed(missed.into()))
+        self.meta_event(&id, "webhook.events-missed", Data::Missed(missed.into()))
     }
 
     /// Drops expired events, and notifies the receiver of those that it missed.
-    fn look(&mut self) {
+    fn expire_events(&mut self) {
         let now = now_ms();
-        if let Some((from_ms, to_ms)) = self.lanes.give_up(now.saturating_sub(GIVEN_UP_AFTER_MS)) {
-            self.miss(from_ms, to_ms);
+        if let Some((from_ms, to_ms)) = self.lanes.give_up(now.saturating_sub(DELIVERY_TIMEOUT_MS))
+        {
+            self.record_missed_range(from_ms, to_ms);
         }
         match self.progress.missed {
             Some(missed) if missed.told_ms.is_none() => {
                 let (id, body) = self.missed_notice(missed);
-                self.send(Sent::Missed(missed), id, body);
+                self.send(InFlightMessage::Missed(missed), id, body);
             }
             Some(stored::MissedEvents { told_ms: Some(told), .. })
-                if now > told.saturating_add(REMEMBERED_FOR_MS) =>
+                if now > told.saturating_add(MISSED_RETENTION_MS) =>
             {
                 self.progress.missed = None;
             }
             _ => {}
         }
-        self.next_look = Instant::now() + LOOK_EVERY;
+        self.next_look = Instant::now() + EXPIRY_INTERVAL;
     }
 
     /// Records that the receiver misses the events between these log times.
-    fn miss(&mut self, from_ms: u64, to_ms: u64) {
+    fn record_missed_range(&mut self, from_ms: u64, to_ms: u64) {
         let untold = self.progress.missed.filter(|missed| missed.told_ms.is_none());
         let (from_ms, to_ms) = untold.map_or((from_ms, to_ms), |missed| {
             (missed.from_ms.min(from_ms), missed.to_ms.max(to_ms))
@@ -198,15 +199,15 @@ impl Delivery {
     }
 
     /// Records one missed event by its log time, and schedules the notice immediately.
-    fn miss_one(&mut self, at_ms: Option<u64>) {
+    fn record_missed_event(&mut self, at_ms: Option<u64>) {
         let Some(at_ms) = at_ms else { return };
-        self.miss(at_ms, at_ms);
+        self.record_missed_range(at_ms, at_ms);
         self.next_look = Instant::now();
     }
 
-    fn take_in(&mut self, read: Read) {
+    fn on_read(&mut self, read: Read) {
         if read.is_torn {
-            self.miss(self.read.1, read.stamp_ms);
+            self.record_missed_range(self.read.1, read.stamp_ms);
             self.next_look = Instant::now();
         }
         self.read = (read.token, read.stamp_ms);
@@ -214,7 +215,7 @@ impl Delivery {
     }
 
     /// Handles the receiver's response.
-    fn note(&mut self, sent: Sent, answer: Result<(), Refusal>) {
+    fn on_response(&mut self, sent: InFlightMessage, answer: Result<(), Refusal>) {
         let failure = answer.err().map(|refusal| match refusal {
             Refusal::Gone => {
                 self.progress.gone = true;
@@ -223,29 +224,29 @@ impl Delivery {
             Refusal::Failed(why) => label(&why),
         });
         match (sent, failure.is_none()) {
-            (Sent::Event(subject), true) => self.lanes.taken(&subject),
-            (Sent::Event(subject), false) => {
+            (InFlightMessage::Event(subject), true) => self.lanes.taken(&subject),
+            (InFlightMessage::Event(subject), false) => {
                 let missed = self.lanes.refused(&subject, Instant::now());
-                self.miss_one(missed);
+                self.record_missed_event(missed);
             }
-            (Sent::Missed(missed), true) if self.progress.missed == Some(missed) => {
+            (InFlightMessage::Missed(missed), true) if self.progress.missed == Some(missed) => {
                 let told_ms = Some(now_ms());
                 self.progress.missed = Some(stored::MissedEvents { told_ms, ..missed });
             }
             // More events were missed in the meantime, or the notice will be retried.
-            (Sent::Missed(_), _) => {}
-            (Sent::Test, _) => {
+            (InFlightMessage::Missed(_), _) => {}
+            (InFlightMessage::Test, _) => {
                 self.progress.tested = self.revision;
                 self.progress.test_failure.clone_from(&failure);
             }
         }
-        if failure.is_some() || !self.lanes.has_refused() {
+        if failure.is_some() || !self.lanes.has_rejected() {
             self.progress.failure = failure;
         }
     }
 
     /// Publishes the progress, up to the first undelivered event.
-    fn tell(&mut self) {
+    fn publish_progress(&mut self) {
         let oldest = self.lanes.oldest().map(|letter| (letter.after, letter.stamp_ms));
         let (api::Token { epoch, index }, upto_ms) = oldest.unwrap_or(self.read);
         let waiting = u32::try_from(self.lanes.waiting()).unwrap_or(u32::MAX);

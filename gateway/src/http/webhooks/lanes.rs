@@ -22,18 +22,18 @@ use proto::api::v1::Token;
 use tokio::time::Instant;
 
 /// Maximum in-flight events per receiver.
-const ON_THE_WAY_MAX: usize = 16;
+const IN_FLIGHT_MAX: usize = 16;
 /// Maximum size of the waiting events. The reader pauses until there is room.
 const BYTES_MAX: usize = 4 << 20;
 /// Memory per event besides its body, in bytes.
-const OVERHEAD: usize = 300;
+const EVENT_OVERHEAD_BYTES: usize = 300;
 /// Number of lanes rejected in a row after which the receiver is considered down.
-const DOWN_AFTER: usize = 3;
-/// An event is dropped after `VAIN_MAX` rejections, each following the acceptance of other events,
-/// that span `VAIN_FOR` maximum backoffs (one hour). Time while the receiver is down does not
+const DOWN_THRESHOLD: usize = 3;
+/// An event is dropped after `POISON_REJECTIONS_MAX` rejections, each following the acceptance of other events,
+/// that span `POISON_BACKOFF_PERIODS` maximum backoffs (one hour). Time while the receiver is down does not
 /// count, since on recovery it may be overloaded and reject some events while accepting others.
-const VAIN_MAX: u32 = 10;
-const VAIN_FOR: u32 = 6;
+const POISON_REJECTIONS_MAX: u32 = 10;
+const POISON_BACKOFF_PERIODS: u32 = 6;
 
 /// The retry backoff.
 #[derive(Clone, Copy, Debug)]
@@ -106,7 +106,7 @@ pub(super) struct Lanes {
     on_the_way: usize,
     /// The number of events that the receiver has accepted.
     taken: u64,
-    /// Subjects rejected since the receiver last accepted an event, up to `DOWN_AFTER`.
+    /// Subjects rejected since the receiver last accepted an event, up to `DOWN_THRESHOLD`.
     refused: Vec<String>,
     /// The time of the last rejection.
     refused_at: Option<Instant>,
@@ -130,7 +130,7 @@ impl Lanes {
     pub fn push(&mut self, letter: Letter) {
         let number = self.next_number;
         self.next_number += 1;
-        self.bytes += letter.body.len() + OVERHEAD;
+        self.bytes += letter.body.len() + EVENT_OVERHEAD_BYTES;
         let subject = letter.subject.clone();
         let lane = self.lanes.entry(subject.clone()).or_default();
         if lane.letters.is_empty() {
@@ -149,7 +149,7 @@ impl Lanes {
     }
 
     /// Returns whether a rejected event is still waiting.
-    pub fn has_refused(&self) -> bool {
+    pub fn has_rejected(&self) -> bool {
         self.lanes.values().any(|lane| lane.tries > 0)
     }
 
@@ -160,7 +160,7 @@ impl Lanes {
     }
 
     pub fn is_down(&self) -> bool {
-        self.refused.len() >= DOWN_AFTER
+        self.refused.len() >= DOWN_THRESHOLD
     }
 
     /// Returns the next event to send, or `None` if none is due or the in-flight limit is reached.
@@ -193,7 +193,7 @@ impl Lanes {
     }
 
     fn has_room(&self) -> bool {
-        self.on_the_way < if self.is_down() { 1 } else { ON_THE_WAY_MAX }
+        self.on_the_way < if self.is_down() { 1 } else { IN_FLIGHT_MAX }
     }
 
     /// Returns the time before which a down receiver is not probed.
@@ -231,7 +231,9 @@ impl Lanes {
             // Cap the gap: anything longer was downtime, not backoff.
             lane.vain_for += now.duration_since(before).min(self.pace.most);
         }
-        if lane.vain < VAIN_MAX || lane.vain_for < self.pace.most * VAIN_FOR {
+        if lane.vain < POISON_REJECTIONS_MAX
+            || lane.vain_for < self.pace.most * POISON_BACKOFF_PERIODS
+        {
             return None;
         }
         let stamp_ms = lane.letters.front()?.1.stamp_ms;
@@ -263,7 +265,7 @@ impl Lanes {
         let Some(lane) = self.lanes.get_mut(subject) else { return };
         if let Some((number, letter)) = lane.letters.pop_front() {
             self.order.remove(&number);
-            self.bytes = self.bytes.saturating_sub(letter.body.len() + OVERHEAD);
+            self.bytes = self.bytes.saturating_sub(letter.body.len() + EVENT_OVERHEAD_BYTES);
         }
         (lane.is_on_its_way, lane.tries, lane.due) = (false, 0, None);
         (lane.refused_at, lane.vain, lane.vain_for) = (None, 0, Duration::ZERO);
@@ -333,34 +335,34 @@ mod tests {
             now += Duration::from_secs(seconds);
             assert_eq!(sent(&mut lanes, now), ["a1"]);
             lanes.refused("a", now);
-            assert!(!lanes.is_down() && lanes.has_refused());
+            assert!(!lanes.is_down() && lanes.has_rejected());
         }
         now += PACE.most;
         assert_eq!(sent(&mut lanes, now), ["a1"]);
         lanes.taken("a");
         assert_eq!(sent(&mut lanes, now), ["a2"]);
-        assert!(!lanes.has_refused());
+        assert!(!lanes.has_rejected());
     }
 
     #[test]
     fn persistently_rejected_event_is_dropped_while_others_succeed() {
         let mut lanes = lanes(&["a1", "a2"]);
         let mut now = Instant::now();
-        for _ in 0..2 * VAIN_MAX {
+        for _ in 0..2 * POISON_REJECTIONS_MAX {
             assert_eq!(sent(&mut lanes, now), ["a1"]);
             assert_eq!(lanes.refused("a", now), None, "it may be the receiver");
             now += PACE.most;
         }
-        for round in 1..=VAIN_MAX {
+        for round in 1..=POISON_REJECTIONS_MAX {
             lanes.push(letter(3, "b1"));
             assert_eq!(sent(&mut lanes, now), ["a1", "b1"]);
             lanes.taken("b");
-            let given_up = (round == VAIN_MAX).then_some(1_000);
+            let given_up = (round == POISON_REJECTIONS_MAX).then_some(1_000);
             assert_eq!(lanes.refused("a", now), given_up);
             now += PACE.most;
         }
         assert_eq!(sent(&mut lanes, now), ["a2"]);
-        assert!(!lanes.has_refused());
+        assert!(!lanes.has_rejected());
     }
 
     #[test]
@@ -397,7 +399,7 @@ mod tests {
         };
         refuse(&mut lanes, now);
         now += Duration::from_secs(86_400);
-        for _ in 0..3 * VAIN_MAX {
+        for _ in 0..3 * POISON_REJECTIONS_MAX {
             // The receiver accepts one event at a time and rejects concurrent ones.
             lanes.push(letter(9, "d2"));
             assert_eq!(sent(&mut lanes, now), ["d2"]);

@@ -48,11 +48,11 @@ const LOOK_EVERY: Duration = Duration::from_secs(2);
 /// Polling interval for a gateway that is not permitted to send webhooks.
 const LOOK_AGAIN: Duration = Duration::from_secs(60);
 /// Minimum interval between progress reports, each of which is a log entry.
-const REPORT_EVERY: Duration = Duration::from_secs(1);
+const REPORT_INTERVAL: Duration = Duration::from_secs(1);
 /// Maximum interval between progress reports. The lease lasts several times as long.
-const RENEW_EVERY: Duration = Duration::from_secs(5);
+const RENEW_INTERVAL: Duration = Duration::from_secs(5);
 /// Capacity, in log entries, of the channel from reader to delivery.
-const READ_MAX: usize = 64;
+const READ_CHANNEL_CAPACITY: usize = 64;
 
 /// Sends the events of this gateway's webhooks.
 struct Sender {
@@ -81,7 +81,7 @@ pub(super) async fn send(nodes: Arc<Nodes>) {
         sleep(pause).await;
         while tasks.try_join_next().is_some() {}
         // Lower feature levels have no webhooks.
-        if sender.nodes.look_at_keys().is_err() {
+        if sender.nodes.check_keys_enforced().is_err() {
             continue;
         }
         pause = match sender.nodes.client(Share::Reads).webhooks(false).await {
@@ -186,7 +186,7 @@ impl Sender {
         let source = Source { nodes: self.nodes.clone(), owner: None, kinds: Vec::new() };
         let reader = Reader::new(source, config);
         let delivery = Delivery::new(self.nodes.clone(), receiver, &webhook, Pace::default(), told);
-        let (reads, read) = mpsc::channel(READ_MAX);
+        let (reads, read) = mpsc::channel(READ_CHANNEL_CAPACITY);
         let reading = reader.run(api::Token { epoch, index }, reads);
         tokio::join!(reading, delivery.run(read));
     }
@@ -201,9 +201,9 @@ impl Sender {
     ) -> String {
         let reserved_for = Duration::from_millis(WEBHOOK_RESERVED_FOR.0);
         loop {
-            sleep(REPORT_EVERY).await;
+            sleep(REPORT_INTERVAL).await;
             // Renew the lease even without progress.
-            let _ = timeout(RENEW_EVERY, progress.changed()).await;
+            let _ = timeout(RENEW_INTERVAL, progress.changed()).await;
             let now = progress.borrow_and_update().clone();
             let is_gone = now.gone;
             let begun = Instant::now();

@@ -21,9 +21,9 @@ use crate::http::source::{Begun, Source};
 
 /// Timeout for the delivery to make room for an entry. Unread events fill the connection that all
 /// clients share.
-const TAKEN_WITHIN: Duration = Duration::from_secs(1);
+const SEND_TIMEOUT: Duration = Duration::from_secs(1);
 /// Delay before the nodes are tried again.
-const PAUSE: Duration = Duration::from_millis(500);
+const RETRY_DELAY: Duration = Duration::from_millis(500);
 
 /// The events of one log entry.
 pub(super) struct Read {
@@ -63,7 +63,7 @@ impl Reader {
         let (mut after, mut is_torn) = (Some(after), false);
         loop {
             match self.source.begin(after).await {
-                Ok(Begun::Stands(watch)) => {
+                Ok(Begun::Established(watch)) => {
                     let Some(last) = self.follow(*watch, &mut is_torn, &reads).await else {
                         return;
                     };
@@ -73,7 +73,7 @@ impl Reader {
                 Ok(Begun::Later) => {}
                 Err(error) => tracing::warn!(%error, "events for a webhook cannot be read"),
             }
-            sleep(PAUSE).await;
+            sleep(RETRY_DELAY).await;
         }
     }
 
@@ -97,7 +97,7 @@ impl Reader {
             };
             let is_torn = std::mem::take(is_torn);
             let read = Read { token, stamp_ms: happened.stamp_ms, letters, is_torn };
-            match timeout(TAKEN_WITHIN, reads.reserve()).await {
+            match timeout(SEND_TIMEOUT, reads.reserve()).await {
                 Ok(permit) => permit.ok()?.send(read),
                 Err(_) => {
                     drop(watch);
@@ -123,13 +123,13 @@ impl Reader {
             let is_named =
                 self.events.is_empty() || self.events.iter().any(|n| names(n, event.kind));
             // Track a contact's queues even from events that are filtered out.
-            if self.is_in_its_queues(told, event.kind).await? && is_named {
+            if self.matches_queue_filter(told, event.kind).await? && is_named {
                 letters.push(Letter {
                     subject: event.subject.to_owned(),
                     id: message_id(&event.id),
                     after,
                     stamp_ms: happened.stamp_ms,
-                    names: customer_in(told),
+                    names: customer_data_seq(told),
                     body: event.json().into(),
                 });
             }
@@ -137,7 +137,7 @@ impl Reader {
         Ok(letters)
     }
 
-    async fn is_in_its_queues(
+    async fn matches_queue_filter(
         &mut self,
         event: &stored::Event,
         kind: &str,
@@ -155,7 +155,7 @@ impl Reader {
             (true, _) => true,
             (false, Some(known)) => *known,
             (false, None) if kind == "contact.enqueued" => false,
-            (false, None) => self.look_up(contact).await?,
+            (false, None) => self.query_contact_in_queues(contact).await?,
         };
         if kind == "contact.closed" {
             self.known.remove(contact);
@@ -171,7 +171,7 @@ impl Reader {
 
     /// Returns whether a contact that predates this gateway's lease is, or was, in one of the
     /// queues.
-    async fn look_up(&self, contact: &str) -> Result<bool, ClientError> {
+    async fn query_contact_in_queues(&self, contact: &str) -> Result<bool, ClientError> {
         let client = self.source.nodes.client(Share::Reads);
         let ask = api::GetContactRequest { linearizable: false, contact: contact.to_owned() };
         let found = match client.ask(ask).await {
@@ -188,7 +188,7 @@ impl Reader {
 
 /// Returns the sequence number of the contact whose customer data an event contains. Only records
 /// have attributes.
-fn customer_in(event: &stored::Event) -> Option<u64> {
+fn customer_data_seq(event: &stored::Event) -> Option<u64> {
     let Some(stored::event::Event::Contact(about)) = &event.event else { return None };
     match &about.event {
         Some(stored::contact_event::Event::Closed(record)) => Some(record.seq),

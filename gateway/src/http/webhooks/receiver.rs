@@ -14,7 +14,7 @@ use ring::digest::{SHA256, digest};
 use crate::outbound::{Outbound, Post, Secret};
 
 /// Timeout for a receiver's response. Standard Webhooks suggests 15 to 30 s.
-const TAKES_WITHIN: Duration = Duration::from_secs(15);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// The reason why a receiver did not accept an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -60,7 +60,7 @@ impl Receiver {
             private: &self.private,
             headers: &headers,
             body: &body,
-            within: TAKES_WITHIN,
+            within: RESPONSE_TIMEOUT,
             answer_bytes_max: None,
         });
         match answer.await.map_err(|error| Refusal::Failed(error.to_string()))?.status {

@@ -11,7 +11,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::http::administration::{Made, Once, of_config};
-use crate::http::answer::{Body, json_of, no_content, ok};
+use crate::http::answer::{Body, json_with_status, no_content, ok};
 use crate::http::events::{self, Missed};
 use crate::http::problem::Problem;
 use crate::http::views::{self, Time, time};
@@ -105,7 +105,7 @@ impl Visit {
     pub async fn list_webhooks(&self) -> Result<Response<Body>, Problem> {
         let api::ListWebhooksResponse { freshness, webhooks } = self.webhooks(false).await?;
         let now_ms = freshness.as_ref().map_or(0, |freshness| freshness.now_ms);
-        let webhooks = webhooks.iter().map(|webhook| shown(webhook, now_ms)).collect();
+        let webhooks = webhooks.iter().map(|webhook| webhook_view(webhook, now_ms)).collect();
         Ok(ok(&views::as_of(Webhooks { webhooks }, freshness.as_ref())))
     }
 
@@ -120,7 +120,7 @@ impl Visit {
             webhook.ok_or_else(|| Problem::not_found(format!("there is no webhook {id:?}")))?;
         let freshness = answer.freshness.as_ref();
         let now_ms = freshness.map_or(0, |freshness| freshness.now_ms);
-        Ok(ok(&views::as_of(shown(webhook, now_ms), freshness)))
+        Ok(ok(&views::as_of(webhook_view(webhook, now_ms), freshness)))
     }
 
     /// Registers or updates a webhook. An update keeps the secret unless a new one is requested.
@@ -132,7 +132,7 @@ impl Visit {
     ) -> Result<Response<Body>, Problem> {
         // Answer a retry first, since the read below may no longer succeed.
         if let Some(first) = self.first_answer(once).await? {
-            return Ok(registered(id, &first, None));
+            return Ok(registration_response(id, &first, None));
         }
         let known = self.webhooks(true).await?;
         let old = find(&known, id);
@@ -144,7 +144,7 @@ impl Visit {
         let expected = Some(old.map_or(0, |old| old.revision));
         let put = PutWebhook { config, secret: secret.clone(), expected };
         let made = self.make(once, reason, of_config(Command::PutWebhook(put))).await?;
-        Ok(registered(id, &made, secret.as_deref()))
+        Ok(registration_response(id, &made, secret.as_deref()))
     }
 
     /// Deletes a webhook.
@@ -157,7 +157,7 @@ impl Visit {
         let delete =
             Command::DeleteWebhook(DeleteWebhook { webhook: id.to_owned(), expected: None });
         let made = self.make(once, reason.map(str::to_owned), of_config(delete)).await;
-        made.map_err(Problem::of_removal)?;
+        made.map_err(Problem::for_removal_error)?;
         Ok(no_content())
     }
 
@@ -173,7 +173,7 @@ fn find<'a>(answer: &'a api::ListWebhooksResponse, id: &str) -> Option<&'a store
 }
 
 /// Builds the response to a registration or update. This is the only time that a secret is shown.
-fn registered(id: &str, made: &Made, secret: Option<&str>) -> Response<Body> {
+fn registration_response(id: &str, made: &Made, secret: Option<&str>) -> Response<Body> {
     let revision = match made.reply {
         Reply::Revised { revision } => Some(revision.0),
         _ => None,
@@ -181,10 +181,10 @@ fn registered(id: &str, made: &Made, secret: Option<&str>) -> Response<Body> {
     let status = if revision == Some(1) { StatusCode::CREATED } else { StatusCode::OK };
     // The secret generated for a retry is not in use.
     let secret = secret.filter(|_| !made.is_repeat).map(str::to_owned);
-    json_of(status, &Registered { webhook: id.to_owned(), revision, secret })
+    json_with_status(status, &Registered { webhook: id.to_owned(), revision, secret })
 }
 
-fn shown(webhook: &stored::Webhook, now_ms: u64) -> Webhook {
+fn webhook_view(webhook: &stored::Webhook, now_ms: u64) -> Webhook {
     let stored::Webhook { config, revision, progress, sender, reserved_ms, .. } = webhook;
     let stored::WebhookConfig { id, url, events, queues, addresses } =
         config.clone().unwrap_or_default();
@@ -247,7 +247,7 @@ mod tests {
             sender: Some("web-kyiv 1".to_owned()),
             reserved_ms: 9,
         };
-        let now = json!(shown(&webhook, 8));
+        let now = json!(webhook_view(&webhook, 8));
         assert_eq!((&now["cursor"], &now["sent_by"]), (&json!("1-4242"), &json!("web-kyiv 1")));
         assert_eq!(now["delivered_until"], "2026-12-21T18:30:00.123Z");
         assert_eq!(now["failure"], "the receiver answers 500");
@@ -255,7 +255,7 @@ mod tests {
         assert!(!now.to_string().contains("whsec_"), "{now}");
 
         webhook.revision = 2;
-        let later = json!(shown(&webhook, 9));
+        let later = json!(webhook_view(&webhook, 9));
         assert_eq!(later["sent_by"], Value::Null, "it has fallen silent");
         assert_eq!((&later["tested"], &later["test_failure"]), (&json!(false), &Value::Null));
     }

@@ -138,7 +138,7 @@ impl Scene {
         };
         let receiver = Receiver::new(&webhook, outbound).expect("a receiver");
         let (told, progress) = watch::channel(stored::WebhookProgress::default());
-        let (reads, read) = mpsc::channel(READ_MAX);
+        let (reads, read) = mpsc::channel(READ_CHANNEL_CAPACITY);
         let mut tasks = JoinSet::new();
         tasks.spawn(Delivery::new(nodes, receiver, &webhook, PACE, told).run(read));
         Self { reads, progress, _delivery: tasks }

@@ -23,13 +23,13 @@ use tokio::net::TcpListener;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
-use super::guard::Guarded;
-use super::plan::{CITIES, YOU};
+use super::guard::GuardedChild;
+use super::plan::{CITIES, USER_AGENT_ID};
 use crate::local::Port;
 use sign_in_proxy::SignInProxy;
 
 /// Gateway startup timeout, generous for busy machines.
-const START_WITHIN: Duration = Duration::from_secs(60);
+const STARTUP_TIMEOUT: Duration = Duration::from_secs(60);
 const LOOK_EVERY: Duration = Duration::from_millis(50);
 
 /// The web app, stopped on drop.
@@ -41,7 +41,7 @@ pub(super) struct Pages {
 
 struct Serving {
     _proxy: JoinSet<()>,
-    _gateway: Guarded,
+    _gateway: GuardedChild,
     _port: Port,
 }
 
@@ -78,14 +78,14 @@ async fn serve(
     let proxy = SignInProxy::new(listener.local_addr()?, gateway, &invite(client, now).await?);
     let log = folder.join("pages.log");
     let text = config(&std::path::absolute(identity)?, gateway, proxy.address());
-    let mut process = Guarded::gateway(&identity.with_file_name("pages.toml"), &text, &log)?;
+    let mut process = GuardedChild::gateway(&identity.with_file_name("pages.toml"), &text, &log)?;
     let started = async {
-        while !proxy.has_gateway().await && !process.has_ended() {
+        while !proxy.is_gateway_up().await && !process.has_exited() {
             sleep(LOOK_EVERY).await;
         }
     };
-    let in_time = timeout(START_WITHIN, started).await.is_ok();
-    if !in_time || process.has_ended() {
+    let in_time = timeout(STARTUP_TIMEOUT, started).await.is_ok();
+    if !in_time || process.has_exited() {
         let log = log.display();
         return Err(io::Error::other(tr!("the gateway does not start; {log} says why", log)));
     }
@@ -97,7 +97,8 @@ async fn serve(
 
 /// Invites `you` to choose a password, as an administrator would.
 async fn invite(client: &Client, now: LogTime) -> io::Result<Invitation> {
-    let principal = PrincipalId::new(YOU).map_err(|why| io::Error::other(why.to_string()))?;
+    let principal =
+        PrincipalId::new(USER_AGENT_ID).map_err(|why| io::Error::other(why.to_string()))?;
     let invitation = Invitation::draw();
     let command = Command::Identity(IdentityCommand::Invite {
         principal,

@@ -19,7 +19,7 @@ use tokio::time::sleep;
 /// Maximum request head size, the same as the gateway's.
 const HEAD_BYTES_MAX: usize = 16 << 10;
 /// Back-off after a failed `accept`.
-const PAUSE: Duration = Duration::from_millis(100);
+const ACCEPT_BACK_OFF: Duration = Duration::from_millis(100);
 
 pub(super) struct SignInProxy {
     /// The proxy's origin, as sent by browsers.
@@ -56,8 +56,8 @@ impl SignInProxy {
     }
 
     /// Returns whether the gateway responds.
-    pub async fn has_gateway(&self) -> bool {
-        self.ask("GET /seat/me", "", "").await.is_ok()
+    pub async fn is_gateway_up(&self) -> bool {
+        self.request_gateway("GET /seat/me", "", "").await.is_ok()
     }
 
     /// Accepts browser connections forever.
@@ -66,7 +66,7 @@ impl SignInProxy {
         let mut connections = JoinSet::new();
         loop {
             let Ok((browser, _)) = listener.accept().await else {
-                sleep(PAUSE).await;
+                sleep(ACCEPT_BACK_OFF).await;
                 continue;
             };
             while connections.try_join_next().is_some() {}
@@ -90,7 +90,7 @@ impl SignInProxy {
         };
         let (head, rest) = begun.split_at(end);
         let head = String::from_utf8_lossy(head);
-        if let Some(page) = self.wanted(&head) {
+        if let Some(page) = self.requested_page(&head) {
             let answer = self.sign_in(&head, page).await?;
             return browser.write_all(answer.as_bytes()).await;
         }
@@ -98,13 +98,13 @@ impl SignInProxy {
         // Events are small and must not be delayed.
         browser.set_nodelay(true)?;
         gateway.set_nodelay(true)?;
-        gateway.write_all(&[alone(&head).as_bytes(), rest].concat()).await?;
+        gateway.write_all(&[with_connection_close(&head).as_bytes(), rest].concat()).await?;
         copy_bidirectional(&mut browser, &mut gateway).await.map(drop)
     }
 
     /// Returns the page requested through the sign-in path, or `None` if the request is for the
     /// gateway.
-    fn wanted(&self, head: &str) -> Option<&'static str> {
+    fn requested_page(&self, head: &str) -> Option<&'static str> {
         let path = head.strip_prefix("GET ")?.split(' ').next()?;
         match path.strip_prefix(&self.ticket)? {
             "" => Some("/"),
@@ -117,10 +117,11 @@ impl SignInProxy {
     /// share the session.
     async fn sign_in(&self, head: &str, page: &str) -> io::Result<String> {
         let cookie = header(head, "cookie").unwrap_or_default();
-        let known = self.ask("GET /seat/me", &format!("Cookie: {cookie}\r\n"), "").await?;
+        let known =
+            self.request_gateway("GET /seat/me", &format!("Cookie: {cookie}\r\n"), "").await?;
         let mut session = String::new();
         if !known.starts_with("HTTP/1.1 200 ") {
-            let answer = self.ask("POST /seat/welcome", "", &self.welcome).await?;
+            let answer = self.request_gateway("POST /seat/welcome", "", &self.welcome).await?;
             match header(&answer, "set-cookie") {
                 Some(cookie) => session = format!("Set-Cookie: {cookie}\r\n"),
                 // Relay the error; there may be no quorum.
@@ -134,7 +135,12 @@ impl SignInProxy {
     }
 
     /// Sends a request to the gateway as the web app would, and returns the whole response.
-    async fn ask(&self, request: &str, headers: &str, body: &str) -> io::Result<String> {
+    async fn request_gateway(
+        &self,
+        request: &str,
+        headers: &str,
+        body: &str,
+    ) -> io::Result<String> {
         let Self { address, gateway, .. } = self;
         let length = body.len();
         let request = format!(
@@ -153,7 +159,7 @@ impl SignInProxy {
 
 /// Rewrites a request head with `Connection: close`, because the proxy inspects only the first
 /// request on a connection.
-fn alone(head: &str) -> String {
+fn with_connection_close(head: &str) -> String {
     let lines = head.split_inclusive("\r\n");
     let others = lines.filter(|line| !line.to_ascii_lowercase().starts_with("connection:"));
     others.chain(["Connection: close\r\n"]).collect()
@@ -204,7 +210,7 @@ mod tests {
     fn forwarded_request_disables_keep_alive() {
         let head = "GET / HTTP/1.1\r\nconnection: keep-alive\r\nCookie: a=\"connection: b\"\r\n";
         let asked = "GET / HTTP/1.1\r\nCookie: a=\"connection: b\"\r\nConnection: close\r\n";
-        assert_eq!(alone(head), asked);
+        assert_eq!(with_connection_close(head), asked);
     }
 
     #[tokio::test]

@@ -11,7 +11,7 @@ use crate::demo::calls::PREFIX;
 use crate::demo::plan::CITIES;
 
 /// Templates for the files in `etc/`. Placeholders in braces are [filled in](fill).
-const ETC: [(&str, &str); 9] = [
+const ETC_TEMPLATES: [(&str, &str); 9] = [
     ("ari.conf", include_str!("etc/ari.conf")),
     ("asterisk.conf", include_str!("etc/asterisk.conf")),
     ("extensions.conf", include_str!("etc/extensions.conf")),
@@ -40,7 +40,7 @@ pub(super) fn write(folder: &Path, access: &Access) -> io::Result<()> {
     for name in ["etc", "lib", "log", "music", "run"] {
         fs::create_dir(folder.join(name))?;
     }
-    for (name, text) in ETC {
+    for (name, text) in ETC_TEMPLATES {
         fs::write(folder.join("etc").join(name), fill(text, folder, access))?;
     }
     fs::write(folder.join("music/tune.sln"), tune::file())
@@ -85,14 +85,14 @@ mod tests {
 
     #[test]
     fn all_placeholders_are_filled_in() {
-        for (name, text) in ETC {
+        for (name, text) in ETC_TEMPLATES {
             let filled = fill(text, Path::new("/tmp/a;b"), &access());
             // `${EXTEN}` is Asterisk syntax.
             let left = filled.match_indices('{').find(|(at, _)| !filled[..*at].ends_with('$'));
             assert_eq!(left, None, "{name}");
         }
         let of = |name: &str| {
-            let found = ETC.iter().find(|(known, _)| *known == name).expect("a file");
+            let found = ETC_TEMPLATES.iter().find(|(known, _)| *known == name).expect("a file");
             fill(found.1, Path::new("/tmp/a;b"), &access())
         };
         assert!(of("asterisk.conf").contains("=> /tmp/a\\;b/run\n"));

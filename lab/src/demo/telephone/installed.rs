@@ -7,13 +7,13 @@ use std::process::{Command, Stdio};
 use language::tr;
 
 /// The oldest release that the connector supports (docs/asterisk.md).
-const OLDEST: (u32, u32) = (22, 10);
+const VERSION_MIN: (u32, u32) = (22, 10);
 /// Candidate paths for the binary, since `PATH` may omit the `sbin` directories.
-const PROGRAMS: [&str; 3] = ["asterisk", "/usr/sbin/asterisk", "/usr/local/sbin/asterisk"];
+const BINARY_PATHS: [&str; 3] = ["asterisk", "/usr/sbin/asterisk", "/usr/local/sbin/asterisk"];
 
 /// Returns the binary's path, or why no usable one exists.
 pub(super) fn find() -> Result<PathBuf, String> {
-    find_among(&PROGRAMS)
+    find_among(&BINARY_PATHS)
 }
 
 fn find_among(programs: &[&str]) -> Result<PathBuf, String> {
@@ -21,7 +21,7 @@ fn find_among(programs: &[&str]) -> Result<PathBuf, String> {
         match Command::new(program).arg("-V").stdin(Stdio::null()).output() {
             Ok(output) => {
                 let said = String::from_utf8_lossy(&output.stdout);
-                return is_usable(&said).map(|()| PathBuf::from(program));
+                return check_version(&said).map(|()| PathBuf::from(program));
             }
             Err(error) if error.kind() == io::ErrorKind::NotFound => {}
             Err(error) => return Err(tr!("{program} does not start: {error}", program, error)),
@@ -30,9 +30,9 @@ fn find_among(programs: &[&str]) -> Result<PathBuf, String> {
     Err(tr!("there is no Asterisk on this machine").to_owned())
 }
 
-fn is_usable(said: &str) -> Result<(), String> {
+fn check_version(said: &str) -> Result<(), String> {
     match version(said) {
-        Some(version) if version < OLDEST => {
+        Some(version) if version < VERSION_MIN => {
             Err(tr!("{version} is too old", version = said.trim()))
         }
         // Branch builds have no version number.
@@ -42,7 +42,7 @@ fn is_usable(said: &str) -> Result<(), String> {
 
 /// Returns installation advice.
 pub(super) fn remedy() -> String {
-    let (major, minor) = OLDEST;
+    let (major, minor) = VERSION_MIN;
     tr!(
         "install Asterisk {version} or newer (`apt install asterisk`, where the system has it)",
         version = format!("{major}.{minor}")
@@ -72,10 +72,10 @@ mod tests {
         for good in
             ["Asterisk 22.10.1+dfsg+~cs6.17\n", "Asterisk 23.0.0", "Asterisk GIT-master-1a2b"]
         {
-            assert_eq!(is_usable(good), Ok(()), "{good}");
+            assert_eq!(check_version(good), Ok(()), "{good}");
         }
         for old in ["Asterisk 20.6.0~dfsg\n", "Asterisk 22.9.0"] {
-            assert!(is_usable(old).is_err_and(|why| why.contains(old.trim())), "{old}");
+            assert!(check_version(old).is_err_and(|why| why.contains(old.trim())), "{old}");
         }
     }
 }

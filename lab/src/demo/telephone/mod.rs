@@ -24,7 +24,7 @@ use language::tr;
 use tokio::net::UdpSocket;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::guard::Guarded;
+use super::guard::GuardedChild;
 use crate::local::{Port, bind_any};
 use files::Access;
 
@@ -37,13 +37,13 @@ const NUMBER: &str = "600";
 /// Preferred SIP port, so that redialling works across runs.
 const SIP_PORT: u16 = 15_060;
 /// Asterisk startup timeout, generous for busy machines.
-const BOOT: Duration = Duration::from_secs(60);
+const BOOT_TIMEOUT: Duration = Duration::from_secs(60);
 const LOOK_EVERY: Duration = Duration::from_millis(100);
 
 /// Whether telephony is available.
 pub(super) enum Phones {
     /// Not requested.
-    Unwanted,
+    Disabled,
     /// Unavailable on this machine, for the given reason.
     Missing(String),
     /// Ready for calls.
@@ -55,7 +55,7 @@ pub(super) struct Telephone {
     /// The demo's directory.
     home: PathBuf,
     access: Access,
-    asterisk: Guarded,
+    asterisk: GuardedChild,
 }
 
 impl Phones {
@@ -73,7 +73,7 @@ impl Phones {
     /// Returns instructions for callers, or `None` if telephony was not requested.
     pub fn words(&self) -> Option<String> {
         match self {
-            Self::Unwanted => None,
+            Self::Disabled => None,
             Self::Missing(why) => {
                 let remedy = installed::remedy();
                 Some(tr!("no phones: {why}; to call an agent, {remedy}", why, remedy))
@@ -88,7 +88,7 @@ impl Phones {
     pub fn telephone(&self) -> Option<&Telephone> {
         match self {
             Self::Ready(telephone) => Some(telephone),
-            Self::Unwanted | Self::Missing(_) => None,
+            Self::Disabled | Self::Missing(_) => None,
         }
     }
 }
@@ -100,11 +100,11 @@ impl Telephone {
         files::write(&home.join(FOLDER), &access)?;
         let config = home.join(FOLDER).join("etc/asterisk.conf");
         let args = [OsStr::new("-f"), OsStr::new("-C"), config.as_os_str()];
-        let asterisk = Guarded::start(program, args, &home.join("asterisk.log"))?;
+        let asterisk = GuardedChild::start(program, args, &home.join("asterisk.log"))?;
         let mut telephone = Self { home, access, asterisk };
-        let until = Instant::now() + BOOT;
+        let until = Instant::now() + BOOT_TIMEOUT;
         while !answers(telephone.access.sip).await {
-            if telephone.asterisk.has_ended() {
+            if telephone.asterisk.has_exited() {
                 return Err(io::Error::other(tr!("it has ended by itself")));
             }
             if Instant::now() >= until {
@@ -121,12 +121,12 @@ impl Telephone {
     }
 
     /// Starts this binary as the connector with `identity`, after which agents answer calls.
-    pub fn connect(&self, identity: &Path) -> Result<Guarded, Failure> {
+    pub fn connect(&self, identity: &Path) -> Result<GuardedChild, Failure> {
         let start = || {
             let config = self.home.join(FOLDER).join("gateway.toml");
             let identity = std::path::absolute(identity)?;
             let text = files::gateway(&identity, &self.access);
-            Guarded::gateway(&config, &text, &self.home.join("gateway.log"))
+            GuardedChild::gateway(&config, &text, &self.home.join("gateway.log"))
         };
         start().map_err(|error| failure(&error, &self.home))
     }

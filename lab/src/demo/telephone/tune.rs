@@ -3,9 +3,9 @@
 use std::f32::consts::TAU;
 
 /// Samples per second.
-const RATE: usize = 8_000;
+const SAMPLE_RATE: usize = 8_000;
 /// Samples per note.
-const BEAT: usize = RATE * 2 / 5;
+const SAMPLES_PER_NOTE: usize = SAMPLE_RATE * 2 / 5;
 /// Peak amplitude of one note, out of 32,767. Up to four notes overlap.
 const AMPLITUDE: f32 = 5_000.0;
 /// Semitones above C4, in a pentatonic scale so that overlapping notes harmonise.
@@ -16,15 +16,15 @@ const NOTES: [i8; 32] = [
 
 /// Returns the tune in Asterisk's `.sln` format (16-bit little-endian). It loops seamlessly.
 pub(super) fn file() -> Vec<u8> {
-    let mut sound = vec![0.0; BEAT * NOTES.len()];
+    let mut sound = vec![0.0; SAMPLES_PER_NOTE * NOTES.len()];
     for (at, note) in NOTES.into_iter().enumerate() {
         let hz = 261.63 * 2_f32.powf(f32::from(note) / 12.0);
-        for sample in 0..4 * BEAT {
-            let seconds = sample as f32 / RATE as f32;
+        for sample in 0..4 * SAMPLES_PER_NOTE {
+            let seconds = sample as f32 / SAMPLE_RATE as f32;
             // A plucked string with a faint octave overtone.
             let wave = (TAU * hz * seconds).sin() + 0.3 * (TAU * 2.0 * hz * seconds).sin();
             let fades = (seconds * 200.0).min(1.0) * (-4.0 * seconds).exp();
-            let place = (at * BEAT + sample) % sound.len();
+            let place = (at * SAMPLES_PER_NOTE + sample) % sound.len();
             sound[place] += AMPLITUDE * wave * fades;
         }
     }
@@ -41,7 +41,7 @@ mod tests {
         let levels: Vec<i16> =
             sound.chunks_exact(2).map(|two| i16::from_le_bytes([two[0], two[1]])).collect();
         let loudest = |levels: &[i16]| levels.iter().map(|level| level.unsigned_abs()).max();
-        assert!(levels.chunks(BEAT).all(|beat| loudest(beat) > Some(1_000)));
+        assert!(levels.chunks(SAMPLES_PER_NOTE).all(|beat| loudest(beat) > Some(1_000)));
         assert!(loudest(&levels) < Some(20_000));
     }
 }

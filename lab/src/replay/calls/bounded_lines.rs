@@ -55,7 +55,7 @@ impl<R: BufRead> Lines<R> {
         if self.line.last() == Some(&end) {
             self.line.pop();
         } else if self.line.len() as u64 == bound {
-            pass_over_line(&mut self.input, end).map_err(failed)?;
+            skip_line(&mut self.input, end).map_err(failed)?;
         }
         if self.line.last() == Some(&b'\r') {
             self.line.pop();
@@ -75,7 +75,7 @@ pub(super) fn line_end(beginning: &[u8]) -> u8 {
 }
 
 /// Discards the rest of a line without buffering it.
-fn pass_over_line(input: &mut impl BufRead, end: u8) -> io::Result<()> {
+fn skip_line(input: &mut impl BufRead, end: u8) -> io::Result<()> {
     loop {
         let (used, found) = match input.fill_buf() {
             Ok(buffer) => match buffer.iter().position(|byte| *byte == end) {

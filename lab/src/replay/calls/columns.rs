@@ -17,7 +17,7 @@ pub(super) const HEADER_LINES_MAX: u64 = 20;
 
 /// The columns that are read, in the order of `Row`. Others are ignored, including the bank's
 /// `vru_time`, which follows from the entry and exit times.
-const NAMES: [&str; COUNT] = [
+const COLUMN_NAMES: [&str; COLUMN_COUNT] = [
     "vru+line",
     "call_id",
     "customer_id",
@@ -35,7 +35,7 @@ const NAMES: [&str; COUNT] = [
     "ser_time",
     "server",
 ];
-const COUNT: usize = 16;
+const COLUMN_COUNT: usize = 16;
 
 /// The fields read from one line.
 #[derive(Clone, Copy, Debug)]
@@ -62,7 +62,7 @@ pub(super) struct Row<'a> {
 
 #[derive(Debug)]
 pub(super) struct Columns {
-    /// For each field position, its index in [`NAMES`] if it is read.
+    /// For each field position, its index in [`COLUMN_NAMES`] if it is read.
     roles: Vec<Option<usize>>,
 }
 
@@ -100,7 +100,7 @@ impl Columns {
                     }
                     let is_nearer =
                         nearest.as_ref().is_none_or(|(_, names)| missing.len() < names.len());
-                    if missing.len() <= COUNT / 2 && is_nearer {
+                    if missing.len() <= COLUMN_COUNT / 2 && is_nearer {
                         nearest = Some((number, missing));
                     }
                 }
@@ -123,7 +123,7 @@ impl Columns {
         let fields: Vec<_> = header.iter().map(|field| field.trim_matches('\u{feff}')).collect();
         let mut roles = vec![None; fields.len()];
         let (mut missing, mut twice) = (Vec::new(), None);
-        for (role, name) in NAMES.into_iter().enumerate() {
+        for (role, name) in COLUMN_NAMES.into_iter().enumerate() {
             let exact: Vec<_> = (0..fields.len()).filter(|at| fields[*at] == name).collect();
             let alike = || (0..fields.len()).filter(|at| letters(fields[*at]) == letters(name));
             let found = if exact.is_empty() { alike().collect() } else { exact };
@@ -134,7 +134,7 @@ impl Columns {
             }
         }
         match twice {
-            Some(name) if missing.is_empty() => Err(CallLogError::ColumnTwice { line, name }),
+            Some(name) if missing.is_empty() => Err(CallLogError::DuplicateColumn { line, name }),
             _ => Ok((Self { roles }, missing)),
         }
     }
@@ -147,7 +147,7 @@ impl Columns {
         let count = fields.iter().count();
         let last = fields.iter().last().unwrap_or_default();
         let row_name = usize::from(count == self.roles.len() + 1 && !last.is_empty());
-        let mut values = [""; COUNT];
+        let mut values = [""; COLUMN_COUNT];
         let mut rest = fields.iter().skip(row_name);
         for role in &self.roles {
             let field = rest.next().ok_or(SkipReason::WrongColumnCount)?;

@@ -35,7 +35,7 @@ const MONTHS: [&str; 12] = [
 
 /// A date parsed in each order: day first, month first and year first. All are equal if the format
 /// is unambiguous.
-type Readings = [Option<Date>; 3];
+type DateCandidates = [Option<Date>; 3];
 
 /// The date order of a file, as inferred so far.
 #[derive(Debug)]
@@ -77,7 +77,12 @@ impl DateOrder {
         }
         if left == [false; 3] {
             let (other_line, other) = self.told_by.clone().unwrap_or_default();
-            return Err(CallLogError::DatesDiffer { line, text: text.into(), other_line, other });
+            return Err(CallLogError::InconsistentDates {
+                line,
+                text: text.into(),
+                other_line,
+                other,
+            });
         }
         self.possible = left;
         self.told_by = Some((line, text.into()));
@@ -107,7 +112,7 @@ impl DateOrder {
     }
 }
 
-fn readings(text: &str) -> Readings {
+fn readings(text: &str) -> DateCandidates {
     let text = without_midnight(text);
     if text.bytes().all(|byte| byte.is_ascii_digit()) {
         return [digits(text); 3];

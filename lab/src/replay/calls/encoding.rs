@@ -15,7 +15,7 @@ use super::bounded_lines::{Lines, line_end};
 const HEAD_BYTES: u64 = 4_096;
 
 /// Magic numbers of file types that are commonly mistaken for text tables.
-const NO_TEXT: [(&[u8], &str); 6] = [
+const BINARY_SIGNATURES: [(&[u8], &str); 6] = [
     (b"PK\x03\x04", "a workbook (XLSX, ODS) or a ZIP archive"),
     (b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1", "a workbook of Excel (XLS)"),
     (b"\x1f\x8b", "compressed with gzip"),
@@ -29,7 +29,7 @@ const BINARY: &str = "binary data";
 
 /// Encodings in which an error shows a non-UTF-8 name, so that the user can recognise the right
 /// one.
-const COMMON: [&Encoding; 2] = [WINDOWS_1251, WINDOWS_1252];
+const COMMON_ENCODINGS: [&Encoding; 2] = [WINDOWS_1251, WINDOWS_1252];
 
 /// Returns the lines of a file. `told` is the fallback if no encoding is detected; without it,
 /// bytes pass through unchanged.
@@ -40,7 +40,7 @@ pub(super) fn decode(
     let mut head = Vec::new();
     let read = input.by_ref().take(HEAD_BYTES).read_to_end(&mut head);
     read.map_err(|source| CallLogError::Io { line: 1, source })?;
-    let encoding = encoding_of(&head, told)?.filter(|encoding| *encoding != UTF_8);
+    let encoding = detect_encoding(&head, told)?.filter(|encoding| *encoding != UTF_8);
     let end = match encoding {
         Some(encoding) => line_end(encoding.decode_without_bom_handling(&head).0.as_bytes()),
         None => line_end(&head),
@@ -52,12 +52,12 @@ pub(super) fn decode(
     Ok(Lines::new(BufReader::with_capacity(1 << 16, text), end))
 }
 
-fn encoding_of(
+fn detect_encoding(
     head: &[u8],
     told: Option<&'static Encoding>,
 ) -> Result<Option<&'static Encoding>, CallLogError> {
-    if let Some((_, what)) = NO_TEXT.iter().find(|(first, _)| head.starts_with(first)) {
-        return Err(CallLogError::NoText { what });
+    if let Some((_, what)) = BINARY_SIGNATURES.iter().find(|(first, _)| head.starts_with(first)) {
+        return Err(CallLogError::NotText { what });
     }
     if let Some((encoding, _)) = Encoding::for_bom(head) {
         return Ok(Some(encoding));
@@ -71,13 +71,13 @@ fn encoding_of(
         (false, false) => Ok(told),
         (false, true) => Ok(Some(UTF_16LE)),
         (true, false) => Ok(Some(UTF_16BE)),
-        (true, true) => Err(CallLogError::NoText { what: BINARY }),
+        (true, true) => Err(CallLogError::NotText { what: BINARY }),
     }
 }
 
 /// Decodes non-UTF-8 bytes in each common encoding, returning the encoding's name and the text.
-pub(super) fn possible_texts(bytes: &[u8]) -> impl Iterator<Item = (&'static str, String)> {
-    COMMON.into_iter().map(move |encoding| {
+pub(super) fn candidate_decodings(bytes: &[u8]) -> impl Iterator<Item = (&'static str, String)> {
+    COMMON_ENCODINGS.into_iter().map(move |encoding| {
         let (text, _) = encoding.decode_without_bom_handling(bytes);
         (encoding.name(), text.into_owned())
     })
@@ -91,7 +91,7 @@ mod tests {
 
     #[test]
     fn non_text_file_types_are_translated() {
-        for what in NO_TEXT.map(|(_, what)| what).into_iter().chain([BINARY]) {
+        for what in BINARY_SIGNATURES.map(|(_, what)| what).into_iter().chain([BINARY]) {
             for language in [Language::Ukrainian, Language::Russian] {
                 assert_ne!(language.within(|| language::text(what)), what);
             }

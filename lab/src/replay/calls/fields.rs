@@ -5,7 +5,7 @@ use csv_core::{ReadRecordResult, Reader, ReaderBuilder, Terminator};
 use super::bounded_lines::LINE_BYTES_MAX;
 
 /// Buffer size for the fields of the longest line. The parser needs one byte more than it writes.
-const ROOM: usize = LINE_BYTES_MAX + 2;
+const BUFFER_BYTES: usize = LINE_BYTES_MAX + 2;
 
 /// Splits lines at a separator.
 #[derive(Debug)]
@@ -25,7 +25,7 @@ impl Splitter {
     pub(super) fn new(separator: u8) -> Self {
         let reader =
             ReaderBuilder::new().delimiter(separator).terminator(Terminator::Any(b'\n')).build();
-        Self { reader, text: vec![0; ROOM], ends: vec![0; ROOM] }
+        Self { reader, text: vec![0; BUFFER_BYTES], ends: vec![0; BUFFER_BYTES] }
     }
 
     /// Returns whether a line of at most [`LINE_BYTES_MAX`] bytes ends inside a quoted field.

@@ -53,7 +53,7 @@ pub const BYTES_MAX: u64 = 4 << 30;
 ///
 /// The bank is open from 7:00 to midnight, and the last calls are answered after midnight. If days
 /// began at midnight, such a call would keep its agent logged in for the whole next day.
-pub const DAY_BEGINS: Millis = Millis::hours(4);
+pub const WORKING_DAY_START: Millis = Millis::hours(4);
 
 /// The bank's call types, whose queues get readable names. Other types are used as queue names
 /// directly.
@@ -243,7 +243,7 @@ impl SkipReason {
     }
 
     /// Returns whether the line is well-formed but marked by the log as not a relevant call.
-    fn is_said_by_log(self) -> bool {
+    fn is_marked_by_log(self) -> bool {
         matches!(self, Self::Phantom | Self::HangBeforeQueue)
     }
 }
@@ -264,7 +264,7 @@ pub enum CallLogError {
     Empty,
     /// The file appears to be of another type.
     #[error("{}", tr!("it is {what}, not a table of text", what = language::text(what)))]
-    NoText {
+    NotText {
         /// The detected file type.
         what: &'static str,
     },
@@ -279,7 +279,7 @@ pub enum CallLogError {
     NoHeader,
     /// The header names a column twice.
     #[error("{}", tr!("line {line} names the column {name} twice", line, name = format!("{name:?}")))]
-    ColumnTwice {
+    DuplicateColumn {
         /// The header's line number.
         line: u64,
         /// The duplicated column.
@@ -353,7 +353,7 @@ pub enum CallLogError {
         other,
         other_line
     ))]
-    DatesDiffer {
+    InconsistentDates {
         /// The conflicting line.
         line: u64,
         /// The date on `line`.
@@ -370,13 +370,13 @@ impl CallLogError {
     pub fn remedy(&self) -> &'static str {
         match self {
             Self::Io { .. } => tr!("check the disk and try again"),
-            Self::NoText { .. } => {
+            Self::NotText { .. } => {
                 tr!("unpack it, or save it in the spreadsheet as CSV (UTF-8), and give that file")
             }
             Self::Empty
             | Self::HeaderTooLong
             | Self::NoHeader
-            | Self::ColumnTwice { .. }
+            | Self::DuplicateColumn { .. }
             | Self::ColumnsMissing { .. } => {
                 tr!(
                     "give a table with one call per line and a line above them that names the columns; \
@@ -393,7 +393,7 @@ impl CallLogError {
                 tr!("export the table again without opening it in a spreadsheet: times must be as \
                  2026-10-21 10:06:28, or in seconds since 1970")
             }
-            Self::AmbiguousDate { .. } | Self::DatesDiffer { .. } => {
+            Self::AmbiguousDate { .. } | Self::InconsistentDates { .. } => {
                 tr!("write all dates as 1999-02-01: in a spreadsheet, give the column that format")
             }
         }

@@ -13,11 +13,12 @@ use super::agents::{NameKey, NameTable};
 use super::bounded_lines::Lines;
 use super::columns::Columns;
 use super::dates::DateOrder;
-use super::encoding::{decode, possible_texts};
+use super::encoding::{candidate_decodings, decode};
 use super::fields::Splitter;
 use super::rows::Rows;
 use super::{
-    Call, CallLog, CallLogError, CallType, DATA_LINES_MAX, DAY_BEGINS, Ending, SkipReason, row,
+    Call, CallLog, CallLogError, CallType, DATA_LINES_MAX, Ending, SkipReason, WORKING_DAY_START,
+    row,
 };
 
 /// Reads a log smaller than `bytes_max`.
@@ -39,7 +40,7 @@ fn read_text(mut lines: Lines<impl BufRead>) -> Result<CallLog, CallLogError> {
     let mut waiting: VecDeque<(u64, Vec<u8>)> = VecDeque::new();
     let mut rows = Rows::new(lines);
     if name_goes_on {
-        rows.pass_name(&mut table.splitter)?;
+        rows.skip_header_name(&mut table.splitter)?;
     }
     while let Some((number, line)) = rows.next(&table.columns, &mut table.splitter)? {
         if found.log.data_lines == DATA_LINES_MAX {
@@ -108,7 +109,7 @@ impl Table {
                 Err(SkipReason::NotUtf8)
             }
             Ok((call, name)) => found.add(call, row.kind, name),
-            Err(reason) if reason.is_said_by_log() => Err(reason),
+            Err(reason) if reason.is_marked_by_log() => Err(reason),
             // The first field was not a row name after all, but a surplus field.
             Err(_) if row.has_row_name => Err(damage(SkipReason::WrongColumnCount)),
             Err(reason) => Err(damage(reason)),
@@ -139,7 +140,7 @@ impl Table {
 
     /// Returns the possible decodings of a non-UTF-8 name.
     fn possible_names(&mut self, line: &[u8]) -> Vec<String> {
-        let names = possible_texts(line).filter_map(|(encoding, text)| {
+        let names = candidate_decodings(line).filter_map(|(encoding, text)| {
             let name = self.columns.row(self.splitter.split(&text)).ok()?.server;
             // The name will be printed to a terminal.
             let name: String = name.chars().filter(|c| !c.is_control()).collect();
@@ -207,7 +208,7 @@ impl Found {
         }
         log.agents = ids.into_iter().zip(agents.into_names()).collect();
         log.queues = queues(&log.calls, queue_ids.into_iter().zip(kinds.into_names()).collect());
-        log.day_begins = DAY_BEGINS;
+        log.day_begins = WORKING_DAY_START;
         log.has_priorities = true;
         // The sort is stable, so simultaneous calls stay in line order.
         log.calls.sort_by_key(Call::arrival);

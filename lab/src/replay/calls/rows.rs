@@ -13,7 +13,7 @@ use super::columns::Columns;
 use super::fields::Splitter;
 
 /// The bytes of a line or row, or `None` if it exceeds [`LINE_BYTES_MAX`].
-type Bounded = Option<Vec<u8>>;
+type BoundedBytes = Option<Vec<u8>>;
 
 /// Maximum number of lines in a column name.
 const NAME_LINES_MAX: usize = 20;
@@ -21,7 +21,7 @@ const NAME_LINES_MAX: usize = 20;
 pub(super) struct Rows<R> {
     lines: Lines<R>,
     /// Numbered lines read ahead to find the end of a field.
-    ahead: VecDeque<(u64, Bounded)>,
+    ahead: VecDeque<(u64, BoundedBytes)>,
 }
 
 impl<R: BufRead> Rows<R> {
@@ -31,7 +31,7 @@ impl<R: BufRead> Rows<R> {
 
     /// Skips the rest of the header's last name. Nothing is skipped if the opening quote was stray,
     /// as shown by a following line with several fields.
-    pub(super) fn pass_name(&mut self, splitter: &mut Splitter) -> Result<(), CallLogError> {
+    pub(super) fn skip_header_name(&mut self, splitter: &mut Splitter) -> Result<(), CallLogError> {
         while let Some((number, line)) = self.read()? {
             let text = line.as_ref().map(|line| String::from_utf8_lossy(line));
             let is_rest = text.is_some_and(|text| splitter.split(&text).iter().count() <= 1);
@@ -52,14 +52,14 @@ impl<R: BufRead> Rows<R> {
         &mut self,
         columns: &Columns,
         splitter: &mut Splitter,
-    ) -> Result<Option<(u64, Bounded)>, CallLogError> {
+    ) -> Result<Option<(u64, BoundedBytes)>, CallLogError> {
         let first = match self.ahead.pop_front() {
             Some(line) => Some(line),
             None => self.read()?,
         };
         let Some((number, Some(line))) = first else { return Ok(first) };
         let row = match splitter.is_open(&line) {
-            true => self.go_on(line, columns, splitter)?,
+            true => self.join_continuation_lines(line, columns, splitter)?,
             false => line,
         };
         Ok(Some((number, Some(row))))
@@ -67,7 +67,7 @@ impl<R: BufRead> Rows<R> {
 
     /// Joins `line` with the following lines up to the end of its open field. Returns it alone if
     /// the result is not a row.
-    fn go_on(
+    fn join_continuation_lines(
         &mut self,
         line: Vec<u8>,
         columns: &Columns,
@@ -101,7 +101,7 @@ impl<R: BufRead> Rows<R> {
         Ok(line)
     }
 
-    fn read(&mut self) -> Result<Option<(u64, Bounded)>, CallLogError> {
+    fn read(&mut self) -> Result<Option<(u64, BoundedBytes)>, CallLogError> {
         let number = self.lines.number() + 1;
         Ok(self.lines.next()?.map(|line| match line {
             RawLine::Bytes(line) => (number, Some(line.to_owned())),

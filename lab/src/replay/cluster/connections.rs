@@ -24,14 +24,14 @@ use tokio::time::{Instant, sleep, timeout};
 use tonic::transport::Channel;
 
 use crate::replay::stopped;
-use crate::testbed::{Testbed, no_cluster};
+use crate::testbed::{Testbed, cluster_failure};
 
 /// Timeout for a response and its events, longer than the node's own command timeout.
 const ANSWER_WITHIN: Duration = Duration::from_secs(15);
 /// Time without progress after which the replay is aborted.
-const GIVE_UP_AFTER: Duration = Duration::from_secs(60);
+const STALL_TIMEOUT: Duration = Duration::from_secs(60);
 /// Retry delay after a failed command.
-const PAUSE: Duration = Duration::from_millis(50);
+const RETRY_DELAY: Duration = Duration::from_millis(50);
 
 /// The outcome of a command.
 #[derive(Clone, Debug, PartialEq)]
@@ -50,20 +50,20 @@ impl Fate {
 }
 
 /// The outcomes of a batch of commands.
-pub(super) struct Exchanged {
+pub(super) struct BatchOutcomes {
     /// The outcomes in command order.
     pub(super) fates: Vec<Fate>,
     /// Whether every command was sent only once, in which case its events are at its index.
     pub(super) first_try: bool,
 }
 
-struct Party {
+struct PrincipalStream {
     client: Client,
     stream: Option<CommandStream>,
 }
 
 pub(super) struct Connections {
-    parties: BTreeMap<PrincipalId, Party>,
+    parties: BTreeMap<PrincipalId, PrincipalStream>,
     operator: PrincipalId,
     pub(super) desk: PrincipalId,
     /// Index of the leader's endpoint.
@@ -88,9 +88,12 @@ impl Connections {
     ) -> Result<Self, Failure> {
         let operator = testbed.operator_name().clone();
         let mut parties = BTreeMap::new();
-        parties.insert(operator.clone(), Party { client: testbed.operator()?, stream: None });
+        parties.insert(
+            operator.clone(),
+            PrincipalStream { client: testbed.operator()?, stream: None },
+        );
         for principal in edges.iter().chain([&desk]) {
-            let party = Party { client: testbed.client(principal)?, stream: None };
+            let party = PrincipalStream { client: testbed.client(principal)?, stream: None };
             parties.insert(principal.clone(), party);
         }
         let mut connections = Self {
@@ -105,14 +108,18 @@ impl Connections {
             due: None,
         };
         let at = connections.client(&connections.operator)?.leader().await;
-        connections.at = at.map_err(|error| no_cluster(&error))?;
+        connections.at = at.map_err(|error| cluster_failure(&error))?;
         let answer = Client::cluster_at(connections.channel(&connections.operator)?).await;
-        let freshness = answer.map_err(|error| no_cluster(&error))?.freshness.unwrap_or_default();
+        let freshness =
+            answer.map_err(|error| cluster_failure(&error))?.freshness.unwrap_or_default();
         connections.token = freshness.token.unwrap_or_default();
         Ok(connections)
     }
 
-    pub(super) fn by_operator(&self, command: impl Into<acd::command::Command>) -> Submission {
+    pub(super) fn operator_submission(
+        &self,
+        command: impl Into<acd::command::Command>,
+    ) -> Submission {
         Submission::new(self.operator.clone(), command.into())
     }
 
@@ -124,7 +131,7 @@ impl Connections {
     /// Like [`advance`](Self::advance), but as the operator, for use before the gateway principal
     /// exists.
     pub(super) fn advance_by_operator(&self, to: LogTime) -> Submission {
-        self.by_operator(ClusterCommand::AdvanceTo { to })
+        self.operator_submission(ClusterCommand::AdvanceTo { to })
     }
 
     /// Skips all events up to `index`.
@@ -142,7 +149,7 @@ impl Connections {
     /// Returns a principal's channel to the leader.
     pub(super) fn channel(&self, principal: &PrincipalId) -> Result<Channel, Failure> {
         let channel = self.client(principal)?.node(self.at);
-        channel.ok_or_else(|| no_cluster(&ClientError::NoEndpoint))
+        channel.ok_or_else(|| cluster_failure(&ClientError::NoEndpoint))
     }
 
     /// Returns the operator's channel to the leader.
@@ -155,24 +162,24 @@ impl Connections {
     pub(super) async fn exchange(
         &mut self,
         submissions: &[Submission],
-    ) -> Result<Exchanged, Failure> {
+    ) -> Result<BatchOutcomes, Failure> {
         match self.try_exchange(submissions).await {
-            Ok(fates) => return Ok(Exchanged { fates, first_try: true }),
-            Err(error) if is_final(&error) => return Err(no_cluster(&error)),
+            Ok(fates) => return Ok(BatchOutcomes { fates, first_try: true }),
+            Err(error) if is_final(&error) => return Err(cluster_failure(&error)),
             Err(_) => {}
         }
         let mut fates = Vec::with_capacity(submissions.len());
         for submission in submissions {
-            fates.push(self.insist(submission).await?);
+            fates.push(self.retry_until_definite(submission).await?);
         }
-        Ok(Exchanged { fates, first_try: false })
+        Ok(BatchOutcomes { fates, first_try: false })
     }
 
     /// Retries a command until it has a definite outcome.
-    async fn insist(&mut self, submission: &Submission) -> Result<Fate, Failure> {
-        let until = Instant::now() + GIVE_UP_AFTER;
+    async fn retry_until_definite(&mut self, submission: &Submission) -> Result<Fate, Failure> {
+        let until = Instant::now() + STALL_TIMEOUT;
         loop {
-            self.renew().await;
+            self.reconnect().await;
             match self.try_exchange(std::slice::from_ref(submission)).await {
                 Ok(fates) => {
                     if let Some(fate) = fates.into_iter().next() {
@@ -180,16 +187,16 @@ impl Connections {
                     }
                 }
                 Err(error) if is_final(&error) || Instant::now() >= until => {
-                    return Err(no_cluster(&error));
+                    return Err(cluster_failure(&error));
                 }
                 Err(_) => {}
             }
-            sleep(PAUSE).await;
+            sleep(RETRY_DELAY).await;
         }
     }
 
     /// Closes all connections and rediscovers the leader.
-    async fn renew(&mut self) {
+    async fn reconnect(&mut self) {
         for party in self.parties.values_mut() {
             party.stream = None;
         }
@@ -261,30 +268,30 @@ impl Connections {
         something_did: bool,
     ) -> Result<Vec<Event>, Failure> {
         let up_to = if something_did { index } else { self.mark().await? };
-        let until = Instant::now() + GIVE_UP_AFTER;
+        let until = Instant::now() + STALL_TIMEOUT;
         let mut events = Vec::new();
         while self.token.index < up_to {
-            let last = match self.watch_on().await {
+            let last = match self.next_events().await {
                 Ok(told) => {
                     for event in told {
                         events.push(event_from_stored(event).map_err(|why| stopped(&why))?);
                     }
                     continue;
                 }
-                Err(WatchError::Compacted) => return Err(missed()),
+                Err(WatchError::Compacted) => return Err(missed_events_failure()),
                 Err(WatchError::Elsewhere(last)) => last,
             };
             self.watch = None;
             if Instant::now() >= until {
-                let error = ClientError::Unavailable { within: GIVE_UP_AFTER, last };
-                return Err(no_cluster(&error));
+                let error = ClientError::Unavailable { within: STALL_TIMEOUT, last };
+                return Err(cluster_failure(&error));
             }
-            sleep(PAUSE).await;
+            sleep(RETRY_DELAY).await;
         }
         Ok(events)
     }
 
-    async fn watch_on(&mut self) -> Result<Vec<proto::stored::v1::Event>, WatchError> {
+    async fn next_events(&mut self) -> Result<Vec<proto::stored::v1::Event>, WatchError> {
         let elsewhere = |error: ClientError| WatchError::Elsewhere(error.to_string());
         let late = |_| WatchError::Elsewhere("nothing is told".to_owned());
         let watch = match &mut self.watch {
@@ -309,15 +316,15 @@ impl Connections {
     /// but produces an audit entry, which the watch delivers.
     async fn mark(&mut self) -> Result<u64, Failure> {
         let nothing = ContactId::new("mark-of-the-replay").map_err(|why| stopped(&why))?;
-        let mark = self.by_operator(ContactCommand::Remove { contact: nothing });
+        let mark = self.operator_submission(ContactCommand::Remove { contact: nothing });
         let fates = match self.try_exchange(std::slice::from_ref(&mark)).await {
             Ok(fates) => fates,
-            Err(error) if is_final(&error) => return Err(no_cluster(&error)),
-            Err(_) => vec![self.insist(&mark).await?],
+            Err(error) if is_final(&error) => return Err(cluster_failure(&error)),
+            Err(_) => vec![self.retry_until_definite(&mark).await?],
         };
         match fates.first() {
             Some(fate) if fate.index() > 0 => Ok(fate.index()),
-            _ => Err(no_cluster(&late())),
+            _ => Err(cluster_failure(&late())),
         }
     }
 }
@@ -369,7 +376,7 @@ fn nobody(principal: &PrincipalId) -> Failure {
     )
 }
 
-fn missed() -> Failure {
+fn missed_events_failure() -> Failure {
     Failure::new(
         ErrorCode::NoCluster,
         tr!("the replay cannot continue"),

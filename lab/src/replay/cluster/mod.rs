@@ -31,11 +31,11 @@ use super::calls::clock_time;
 use super::centre::{DESKTOPS, ingress};
 use super::play::{Pace, play};
 use super::world::World;
-use super::{Replayed, Script, stopped};
+use super::{ReplayResults, Script, stopped};
 use crate::decimal::decimal;
 use crate::local::LocalPlan;
 use crate::replay::ReplayArgs;
-use crate::testbed::{Progress, Testbed, TestbedPlan, no_cluster, on_testbed};
+use crate::testbed::{Progress, Testbed, TestbedPlan, cluster_failure, run_on_testbed};
 
 /// Maximum number of nodes at bootstrap.
 const NODES_MAX: usize = 5;
@@ -45,7 +45,7 @@ pub(super) fn replay(
     script: &Script<'_>,
     args: &ReplayArgs,
     err: &mut dyn Write,
-) -> Result<(Replayed, Option<Failure>), Failure> {
+) -> Result<(ReplayResults, Option<Failure>), Failure> {
     if args.testbed.identity.is_none() {
         check_cities(script.cities)?;
     }
@@ -62,12 +62,12 @@ pub(super) fn replay(
             settings: String::new(),
         },
     };
-    on_testbed(
+    run_on_testbed(
         &args.testbed,
         plan,
         err,
         async |testbed: &mut Testbed, progress: &mut Progress<'_>| {
-            on_cluster(script, args, testbed, progress).await
+            replay_on_cluster(script, args, testbed, progress).await
         },
     )
 }
@@ -85,12 +85,12 @@ fn check_cities(cities: &[SiteId]) -> Result<(), Failure> {
     ))
 }
 
-async fn on_cluster(
+async fn replay_on_cluster(
     script: &Script<'_>,
     args: &ReplayArgs,
     testbed: &Testbed,
     progress: &mut Progress<'_>,
-) -> Result<Replayed, Failure> {
+) -> Result<ReplayResults, Failure> {
     let refused = |rejection| stopped(&rejection);
     let desk = PrincipalId::new(DESKTOPS).map_err(refused)?;
     let edges: Result<Vec<_>, _> = script.cities.iter().map(ingress).collect();
@@ -129,8 +129,8 @@ async fn on_cluster(
     progress.say(&tr!("{all} calls replayed in {seconds} s", all, seconds));
 
     let comparison = testbed.operator()?.compare_states().await;
-    let comparison = comparison.map_err(|error| no_cluster(&error))?;
-    Ok(Replayed {
+    let comparison = comparison.map_err(|error| cluster_failure(&error))?;
+    Ok(ReplayResults {
         played,
         state_hash: comparison.state_hash,
         state_hash_equal: Some(comparison.equal),

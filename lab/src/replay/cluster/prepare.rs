@@ -13,7 +13,7 @@ use proto::api::v1::answer::Refused;
 
 use super::connections::{Connections, Fate};
 use crate::replay::{Script, refused, stopped};
-use crate::testbed::{Testbed, no_cluster};
+use crate::testbed::{Testbed, cluster_failure};
 
 /// Commands in flight during setup.
 const AT_ONCE: usize = 256;
@@ -24,24 +24,24 @@ pub(super) async fn check(
     testbed: &Testbed,
 ) -> Result<(BTreeMap<SiteId, NodeId>, u32), Failure> {
     let operator = testbed.operator()?;
-    let leader = operator.leader().await.map_err(|error| no_cluster(&error))?;
+    let leader = operator.leader().await.map_err(|error| cluster_failure(&error))?;
     let channel =
-        operator.node(leader).ok_or_else(|| no_cluster(&client::ClientError::NoEndpoint))?;
-    let answer = Client::cluster_at(channel).await.map_err(|error| no_cluster(&error))?;
+        operator.node(leader).ok_or_else(|| cluster_failure(&client::ClientError::NoEndpoint))?;
+    let answer = Client::cluster_at(channel).await.map_err(|error| cluster_failure(&error))?;
     let now_ms = answer.freshness.map_or(0, |freshness| freshness.now_ms);
     let cluster = answer.cluster.unwrap_or_default();
-    if let Some(why) = unfit(&cluster, now_ms, script.start.0) {
-        return Err(not_for_replay(why));
+    if let Some(why) = unsuitable_reason(&cluster, now_ms, script.start.0) {
+        return Err(unsuitable_cluster(why));
     }
     let nodes: BTreeMap<_, _> = testbed.nodes.iter().cloned().collect();
     match script.cities.iter().find(|city| !nodes.contains_key(*city)) {
-        Some(city) => Err(not_for_replay(tr!("it has no node in {city}", city))),
+        Some(city) => Err(unsuitable_cluster(tr!("it has no node in {city}", city))),
         None => Ok((nodes, cluster.version)),
     }
 }
 
 /// Returns why a cluster is unsuitable, if it is.
-fn unfit(cluster: &api::ClusterStatus, now_ms: u64, start_ms: u64) -> Option<String> {
+fn unsuitable_reason(cluster: &api::ClusterStatus, now_ms: u64, start_ms: u64) -> Option<String> {
     if !cluster.replay {
         return Some(
             tr!("its log time is not its clients': it was founded without `replay`").into(),
@@ -58,7 +58,7 @@ fn unfit(cluster: &api::ClusterStatus, now_ms: u64, start_ms: u64) -> Option<Str
     (now_ms > start_ms).then(|| tr!("its log time is past the beginning of the log").into())
 }
 
-fn not_for_replay(why: String) -> Failure {
+fn unsuitable_cluster(why: String) -> Failure {
     Failure::new(
         ErrorCode::NotForReplay,
         tr!("the calls cannot be replayed through this cluster"),
@@ -81,7 +81,7 @@ pub(super) async fn configure(
     let commands = commands.map_err(|error| refused(&error))?.into_iter();
     let submissions = commands.map(|command| Submission {
         reason: Some(reason.clone()),
-        ..connections.by_operator(command)
+        ..connections.operator_submission(command)
     });
     let submissions: Vec<_> = submissions.collect();
     for some in submissions.chunks(AT_ONCE) {
@@ -120,9 +120,9 @@ mod tests {
     #[test]
     fn replay_requires_empty_cluster_with_controllable_time() {
         let fit = api::ClusterStatus { replay: true, ..Default::default() };
-        assert_eq!(unfit(&fit, 0, 1_000), None);
-        assert_eq!(unfit(&fit, 1_000, 1_000), None);
-        let says = |cluster, now_ms| unfit(&cluster, now_ms, 1_000).expect("unfit");
+        assert_eq!(unsuitable_reason(&fit, 0, 1_000), None);
+        assert_eq!(unsuitable_reason(&fit, 1_000, 1_000), None);
+        let says = |cluster, now_ms| unsuitable_reason(&cluster, now_ms, 1_000).expect("unfit");
         assert!(says(api::ClusterStatus::default(), 0).contains("without `replay`"));
         assert!(says(fit.clone(), 1_001).contains("past the beginning"));
         let used = api::ClusterStatus { agents: 2, ..fit };

@@ -1,4 +1,4 @@
-//! The `Venue` implementation for a cluster.
+//! The `ReplayTarget` implementation for a cluster.
 
 use std::collections::BTreeMap;
 
@@ -14,11 +14,11 @@ use proto::api::v1 as api;
 use proto::api::v1::answer::Refused;
 use proto::api::v1::reads_client::ReadsClient;
 
-use super::connections::{Connections, Exchanged, Fate};
-use crate::replay::play::{Turn, Venue};
-use crate::testbed::no_cluster;
+use super::connections::{BatchOutcomes, Connections, Fate};
+use crate::replay::play::{ReplayTarget, Turn};
+use crate::testbed::cluster_failure;
 
-impl Venue for Connections {
+impl ReplayTarget for Connections {
     type Error = Failure;
 
     /// Usually returns a cached value, since every command also queries the deadline.
@@ -30,14 +30,14 @@ impl Venue for Connections {
         }
         let question = [self.advance(self.now)];
         let exchanged = self.exchange(&question).await?;
-        self.note_due(&exchanged.fates)?;
+        self.record_next_deadline(&exchanged.fates)?;
         Ok(self.due.and_then(|(_, due)| due))
     }
 
     async fn let_pass(&mut self, now: LogTime) -> Result<Vec<Event>, Failure> {
         let time = [self.advance(now)];
-        let Exchanged { fates, .. } = self.exchange(&time).await?;
-        self.note_due(&fates)?;
+        let BatchOutcomes { fates, .. } = self.exchange(&time).await?;
+        self.record_next_deadline(&fates)?;
         self.now = now;
         let index = last_index(&fates);
         // The deadline may not have produced any events.
@@ -54,7 +54,7 @@ impl Venue for Connections {
             together.push(self.advance(now));
             if !same_stream {
                 let moved = self.exchange(&together).await?;
-                self.note_due(&moved.fates)?;
+                self.record_next_deadline(&moved.fates)?;
                 together.clear();
             }
         }
@@ -63,13 +63,13 @@ impl Venue for Connections {
         // Query the next deadline too. If this overtakes another principal's command, it is queried
         // again later.
         together.push(self.advance(now));
-        let Exchanged { mut fates, first_try } = self.exchange(&together).await?;
+        let BatchOutcomes { mut fates, first_try } = self.exchange(&together).await?;
         self.now = now;
         let question = fates.split_off(at + 1);
-        let Some(fate) = fates.pop() else { return Err(no_cluster(&ClientError::NoEndpoint)) };
-        self.note_due(&fates)?;
+        let Some(fate) = fates.pop() else { return Err(cluster_failure(&ClientError::NoEndpoint)) };
+        self.record_next_deadline(&fates)?;
         self.changed = fate.index();
-        self.note_due(&question)?;
+        self.record_next_deadline(&question)?;
         Ok(match fate {
             Fate::Committed { index, .. } => {
                 Turn { refused: None, events: self.learn(index, first_try).await? }
@@ -94,7 +94,7 @@ impl Venue for Connections {
             Err(status) if status.code() == tonic::Code::NotFound => Vec::new(),
             Err(status) => {
                 let last = status.message().to_owned();
-                return Err(no_cluster(&ClientError::Unknown { last }));
+                return Err(cluster_failure(&ClientError::Unknown { last }));
             }
         };
         let mut rules = BTreeMap::new();
@@ -107,7 +107,7 @@ impl Venue for Connections {
 
 impl Connections {
     /// Records the next deadline from the replies to time advances.
-    fn note_due(&mut self, fates: &[Fate]) -> Result<(), Failure> {
+    fn record_next_deadline(&mut self, fates: &[Fate]) -> Result<(), Failure> {
         for fate in fates {
             match fate {
                 Fate::Committed { index, reply: Reply::Time { next_deadline, .. } } => {

@@ -8,7 +8,7 @@ use acd::ids::AlarmId;
 use acd::site::Site;
 use openraft_rt::{AsyncRuntime, Instant as _};
 
-use super::CHANGED_EVERY;
+use super::UPDATE_INTERVAL_MIN;
 use crate::node::{Node, Role};
 use crate::raft::NodeId;
 
@@ -75,11 +75,11 @@ impl Seen {
                 return;
             }
             // Also poll, because losing the leader produces no log entry.
-            RT::select2(applied, pin!(RT::sleep(CHANGED_EVERY))).await;
+            RT::select2(applied, pin!(RT::sleep(UPDATE_INTERVAL_MIN))).await;
             if is_patient && !node.state().is_closed() {
                 // Throttle: each check blocks the apply loop, and entries can arrive by the
                 // thousand.
-                RT::sleep_until(looked + CHANGED_EVERY).await;
+                RT::sleep_until(looked + UPDATE_INTERVAL_MIN).await;
             }
         }
     }

@@ -18,8 +18,8 @@ use tonic::Status;
 
 use crate::api::reads::agents::Filter;
 use crate::api::reads::explained::about;
-use crate::api::reads::shown::Words;
-use crate::api::reads::{malformed, page, page_rows, wanted_text};
+use crate::api::reads::shown::TextFilter;
+use crate::api::reads::{malformed, page, page_rows, parse_search_text};
 
 /// The rows that a client has requested.
 #[derive(Default)]
@@ -35,7 +35,7 @@ pub(super) enum Window {
     /// A queue's waiting contacts that match `words` and whose ids contain `text`.
     Contacts {
         queue: QueueId,
-        words: Words,
+        words: TextFilter,
         text: String,
         order: ContactOrder,
         descending: bool,
@@ -89,10 +89,10 @@ impl Window {
             }
             Some(Rows::Contacts(window)) => {
                 let ContactWindow { queue, text, skip, size, words, order, descending } = window;
-                let words = Words::parse(words)?;
+                let words = TextFilter::parse(words)?;
                 Ok(Self::Contacts {
                     queue: QueueId::new(&queue).map_err(malformed)?,
-                    text: if words.is_empty() { wanted_text(&text)? } else { String::new() },
+                    text: if words.is_empty() { parse_search_text(&text)? } else { String::new() },
                     words,
                     order: parse_order(order)?,
                     descending,
@@ -104,7 +104,7 @@ impl Window {
 
     /// Returns the contacts whose exclusion reasons the filter may match, or `None` if there is no
     /// word filter.
-    pub(super) fn to_explain<'a>(
+    pub(super) fn contacts_to_explain<'a>(
         &'a self,
         board: &'a Board,
     ) -> Option<impl Iterator<Item = &'a Contact>> {
@@ -126,8 +126,9 @@ impl Window {
             Self::Agents { filter, order, descending, part } => {
                 let agents = board.agents().filter(|agent| scope.has_agent(agent));
                 let wanted = agents.filter(|agent| filter.wants(board, agent));
-                let wanted =
-                    wanted.map(|agent| (sort_key(board, scope, *order, agent), agent)).collect();
+                let wanted = wanted
+                    .map(|agent| (agent_sort_key(board, scope, *order, agent), agent))
+                    .collect();
                 let (rows, total, skipped) = part.take(wanted, |(a, one), (b, other)| {
                     let compared = if *descending { b.cmp(a) } else { a.cmp(b) };
                     compared.then_with(|| one.id().cmp(other.id()))
@@ -174,7 +175,7 @@ fn waiting<'a>(board: &'a Board, queue: &'a QueueId) -> impl Iterator<Item = &'a
 }
 
 /// Returns whether the displayed fields of a waiting contact match `words`.
-fn has_words(board: &Board, contact: &Contact, why: &Exclusions, words: &Words) -> bool {
+fn has_words(board: &Board, contact: &Contact, why: &Exclusions, words: &TextFilter) -> bool {
     let excluded = why.of(board, contact).unwrap_or_default();
     let rules = || excluded.keys();
     let is_nobody = !excluded.is_empty()
@@ -183,7 +184,7 @@ fn has_words(board: &Board, contact: &Contact, why: &Exclusions, words: &Words) 
     let texts: Vec<_> = texts.into_iter().chain(rules().map(about)).collect();
     let kinds = [contact.channel.word(), if is_nobody { "nobody" } else { contact.stage.word() }];
     let kinds: Vec<_> = kinds.into_iter().chain(rules().map(Rule::code)).collect();
-    words.are_in(&texts, &kinds)
+    words.matches_row(&texts, &kinds)
 }
 
 /// Parses a sort order from its protobuf value.
@@ -223,7 +224,7 @@ enum SortKey<'a> {
     Time(LogTime),
     Kind(Channel),
     /// Sorts in descending order.
-    Most(Reverse<u32>),
+    Descending(Reverse<u32>),
 }
 
 /// Returns the sort key of a waiting contact. Ties are broken by queue position.
@@ -232,15 +233,15 @@ fn contact_key<'a>(board: &'a Board, order: ContactOrder, contact: &'a Contact) 
         ContactOrder::Unspecified => SortKey::Nothing,
         ContactOrder::Id => SortKey::Text(contact.id.as_str()),
         ContactOrder::Channel => SortKey::Kind(contact.channel),
-        ContactOrder::Priority => SortKey::Most(Reverse(contact.priority.get().into())),
+        ContactOrder::Priority => SortKey::Descending(Reverse(contact.priority.get().into())),
         ContactOrder::Arrived => SortKey::Time(contact.arrived),
-        ContactOrder::Step => SortKey::Most(Reverse(contact.step.into())),
+        ContactOrder::Step => SortKey::Descending(Reverse(contact.step.into())),
         ContactOrder::Site => SortKey::Text(board.site(contact.site).id().as_str()),
     }
 }
 
 /// Returns the sort key of an agent as seen within `scope`. Ties are broken by id.
-fn sort_key<'a>(
+fn agent_sort_key<'a>(
     board: &'a Board,
     scope: &Scope,
     order: AgentOrder,
@@ -255,10 +256,10 @@ fn sort_key<'a>(
             SortKey::Doing(doing, since)
         }
         AgentOrder::Since => SortKey::Time(board.doing(agent).1),
-        AgentOrder::Contacts => SortKey::Most(Reverse(contacts(agent))),
+        AgentOrder::Contacts => SortKey::Descending(Reverse(contacts(agent))),
         // Counters are visible only to the agent's supervisors.
-        AgentOrder::LetRing if !scope.leads(agent) => SortKey::Most(Reverse(0)),
-        AgentOrder::LetRing => SortKey::Most(Reverse(board.let_ring(agent))),
+        AgentOrder::LetRing if !scope.leads(agent) => SortKey::Descending(Reverse(0)),
+        AgentOrder::LetRing => SortKey::Descending(Reverse(board.let_ring(agent))),
         AgentOrder::Queues => {
             let queues = agent.queues().iter().map(|served| served.queue.as_str());
             SortKey::Text(queues.min().unwrap_or_default())

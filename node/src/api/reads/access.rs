@@ -16,7 +16,7 @@ use proto::erased::hashed;
 use rand::RngExt;
 use tonic::{Request, Status};
 
-use super::traces::{leave_trace, not_recorded};
+use super::traces::{audit_customer_read, not_recorded};
 use crate::node::Node;
 use crate::rpc::Caller;
 use crate::submit::way_in;
@@ -24,7 +24,7 @@ use crate::submit::way_in;
 /// Screens poll the contact that they show, so a repeat within the same minute is not a new entry.
 const POLLING_WINDOW_MS: u64 = 60_000;
 /// How long the first search waits for its key to commit. Clients try another node after 2 s.
-const KEY_WITHIN: Duration = Duration::from_secs(1);
+const KEY_COMMIT_TIMEOUT: Duration = Duration::from_secs(1);
 const KEY_POLL_INTERVAL: Duration = Duration::from_millis(10);
 
 /// One read of customer data, to be audited before the response is sent.
@@ -51,7 +51,7 @@ fn given<const N: usize>(all: [(&'static str, Option<String>); N]) -> Vec<(&'sta
 }
 
 /// A protobuf enum value in lower case, without its type's prefix: `OUTCOME_TIMED_OUT` is `timed-out`.
-fn enum_word(name: &str, prefix: &str) -> String {
+fn enum_label(name: &str, prefix: &str) -> String {
     name.trim_start_matches(prefix).to_ascii_lowercase().replace('_', "-")
 }
 
@@ -112,7 +112,7 @@ impl Access {
         let entry = Submission { way, ..Submission::new(caller.principal.clone(), command.into()) };
         let stored = RT::spawn_blocking(move || match repeat {
             Some(read) => traces.add(&entry, read, now_ms),
-            None => traces.add_always(&entry, now_ms),
+            None => traces.add_without_dedup(&entry, now_ms),
         });
         stored.await.map_err(|error| Status::internal(error.to_string()))?.map_err(not_recorded)?;
         if proposed.is_some() {
@@ -124,7 +124,7 @@ impl Access {
 
 /// Waits briefly until the cluster has a key. An erasure follows its own search at once, and would propose a conflicting key.
 async fn wait_for_key<RT: AsyncRuntime>(node: &Node<RT>) {
-    let deadline = RT::Instant::now() + KEY_WITHIN;
+    let deadline = RT::Instant::now() + KEY_COMMIT_TIMEOUT;
     let has_key = || node.state().view().centre().erasures().key().is_some();
     while !has_key() && RT::Instant::now() < deadline {
         RT::sleep(KEY_POLL_INTERVAL).await;
@@ -151,7 +151,7 @@ pub(super) async fn audit_record<RT: AsyncRuntime>(
     };
     match !is_status_poll && access.record(node, caller).await? {
         true => Ok(()),
-        false => leave_trace(node, caller, Some(contact), None).await,
+        false => audit_customer_read(node, caller, Some(contact), None).await,
     }
 }
 
@@ -176,7 +176,7 @@ pub(super) async fn audit_search<RT: AsyncRuntime>(
         (false, Some(_)) => AccessKind::Customer,
         (false, None) => AccessKind::Search,
     };
-    let free_text = request.disposition.clone().filter(|text| !is_code(text));
+    let free_text = request.disposition.clone().filter(|text| !is_disposition_code(text));
     let access = Access {
         contact: contact.clone(),
         criteria: criteria_of(&request),
@@ -189,7 +189,7 @@ pub(super) async fn audit_search<RT: AsyncRuntime>(
     };
     match access.record(node, caller).await? || count == 0 {
         true => Ok(()),
-        false => leave_trace(node, caller, contact.as_deref(), request.customer).await,
+        false => audit_customer_read(node, caller, contact.as_deref(), request.customer).await,
     }
 }
 
@@ -200,7 +200,7 @@ fn primary_name<RT: AsyncRuntime>(node: &Node<RT>, customer: &str) -> String {
 }
 
 /// Whether a disposition is a code. Anything else is free text, which may identify a customer.
-fn is_code(disposition: &str) -> bool {
+fn is_disposition_code(disposition: &str) -> bool {
     ChoiceId::new(disposition).is_ok()
 }
 
@@ -208,11 +208,11 @@ fn criteria_of(request: &api::ListRecordsRequest) -> Vec<(&'static str, String)>
     let number = |number: Option<u64>| number.map(|number| number.to_string());
     let flag = |is_set: bool| is_set.then(|| "true".to_owned());
     let mut outcomes: Vec<_> =
-        request.outcomes().map(|outcome| enum_word(outcome.as_str_name(), "OUTCOME_")).collect();
+        request.outcomes().map(|outcome| enum_label(outcome.as_str_name(), "OUTCOME_")).collect();
     outcomes.sort();
     outcomes.dedup();
-    let channel = enum_word(request.channel().as_str_name(), "CHANNEL_");
-    let counted_as = enum_word(request.counted_as().as_str_name(), "COUNTED_AS_");
+    let channel = enum_label(request.channel().as_str_name(), "CHANNEL_");
+    let counted_as = enum_label(request.counted_as().as_str_name(), "COUNTED_AS_");
     given([
         ("from_ms", number(Some(request.from_ms).filter(|from_ms| *from_ms > 0))),
         ("to_ms", number(request.to_ms)),
@@ -222,7 +222,7 @@ fn criteria_of(request: &api::ListRecordsRequest) -> Vec<(&'static str, String)>
         ("site", request.site.clone()),
         ("channel", request.channel.map(|_| channel)),
         ("outcome", Some(outcomes.join(",")).filter(|outcomes| !outcomes.is_empty())),
-        ("disposition", request.disposition.clone().filter(|text| is_code(text))),
+        ("disposition", request.disposition.clone().filter(|text| is_disposition_code(text))),
         ("counted_as", request.counted_as.map(|_| counted_as)),
         ("repeat_days", number(request.repeat_days.map(u64::from))),
         ("call_back", flag(request.unreached)),

@@ -12,18 +12,18 @@ use acd::event::NotReadyReason;
 use acd::ids::{AgentId, PrincipalId, QueueId, SiteId, SkillId};
 use acd::scope::Scope;
 use acd::time::LogTime;
-use language::{Sought, fold};
+use language::{SearchTerm, fold};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use proto::api::v1::follow_request::AgentWindow;
 use tonic::Status;
 
-use super::shown::Words;
+use super::shown::TextFilter;
 use super::{
-    ReadsService, Viewer, are_there, malformed, not_there, one_of, page, page_rows, parse,
-    wanted_text,
+    ReadsService, Viewer, check_filter_targets, malformed, not_found_status, one_of, page,
+    page_rows, parse, parse_search_text,
 };
-use crate::api::permissions::{READING, scope_of};
+use crate::api::permissions::{READER_ROLES, scope_of};
 
 const PRESENCES: [&str; 4] = ["offline", "ready", "not-ready", "unreachable"];
 
@@ -33,8 +33,8 @@ pub(in crate::api) struct Filter {
     presence: Option<String>,
     doing: Option<String>,
     skill: Option<SkillId>,
-    text: Sought,
-    words: Words,
+    text: SearchTerm,
+    words: TextFilter,
     /// Whether to include only agents with a temporary queue assignment.
     moved: bool,
 }
@@ -43,8 +43,8 @@ impl Filter {
     /// Builds the filter for a dashboard window.
     pub(in crate::api) fn of(window: AgentWindow) -> Result<Self, Status> {
         let AgentWindow { queue, site, presence, text, moved, doing, words, .. } = window;
-        let words = Words::parse(words)?;
-        let text = if words.is_empty() { wanted_text(&text)? } else { String::new() };
+        let words = TextFilter::parse(words)?;
+        let text = if words.is_empty() { parse_search_text(&text)? } else { String::new() };
         one_of(presence.as_deref(), "presence", &PRESENCES)?;
         one_of(doing.as_deref(), "state", &Doing::ALL.map(Doing::word))?;
         Ok(Self {
@@ -53,7 +53,7 @@ impl Filter {
             presence,
             doing,
             skill: None,
-            text: Sought::new(&text),
+            text: SearchTerm::new(&text),
             words,
             moved,
         })
@@ -70,12 +70,12 @@ impl Filter {
             && (!moved || agent.moved.is_some())
             && (text.is_in(agent.id().as_str()) || text.is_in(&name()))
             && doing.as_ref().is_none_or(|word| board.doing(agent).0.word() == word)
-            && (words.is_empty() || has_words(board, agent, words))
+            && (words.is_empty() || matches_text_filter(board, agent, words))
     }
 }
 
 /// Returns whether the displayed fields of an agent match `words`.
-fn has_words(board: &Board, agent: &Agent, words: &Words) -> bool {
+fn matches_text_filter(board: &Board, agent: &Agent, words: &TextFilter) -> bool {
     let doing = board.doing(agent).0;
     let why = match &agent.presence {
         Presence::NotReady(why) if doing == Doing::NotReady => Some(why),
@@ -89,7 +89,7 @@ fn has_words(board: &Board, agent: &Agent, words: &Words) -> bool {
     let texts: Vec<_> = ids.into_iter().chain(queues).chain(said).collect();
     let long = board.long_from(agent).filter(|from| *from <= board.now()).map(|_| "long");
     let kinds = [Some(doing.word()), why.map(|why| reason(why).0), long];
-    words.are_in(&texts, &kinds.into_iter().flatten().collect::<Vec<_>>())
+    words.matches_row(&texts, &kinds.into_iter().flatten().collect::<Vec<_>>())
 }
 
 /// Returns the kind of a not-ready reason and the text given by the agent or supervisor.
@@ -117,8 +117,8 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             presence: request.presence,
             doing: None,
             skill: parse(request.skill, SkillId::new)?,
-            text: Sought::new(&wanted_text(&request.text)?),
-            words: Words::default(),
+            text: SearchTerm::new(&parse_search_text(&request.text)?),
+            words: TextFilter::default(),
             moved: false,
         };
         let after = parse(Some(request.after).filter(|after| !after.is_empty()), AgentId::new)?;
@@ -127,8 +127,8 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             Viewer::Counter(caller),
             request.linearizable,
             |centre, _| {
-                are_there(centre, filter.queue.as_ref(), filter.site.as_ref())?;
-                Ok((filter, scope_of(centre, caller, READING).is_ok()))
+                check_filter_targets(centre, filter.queue.as_ref(), filter.site.as_ref())?;
+                Ok((filter, scope_of(centre, caller, READER_ROLES).is_ok()))
             },
             move |board, scope, (filter, reads)| {
                 let agents = board.agents().filter(|agent| scope.has_agent(agent));
@@ -137,7 +137,8 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                 rows.retain(|agent| after.as_ref().is_none_or(|after| agent.id() > after));
                 let rows = page(rows, 0, size, |a, b| a.id().cmp(b.id())).into_iter();
                 let agents = rows.map(|agent| status(board, scope, agent));
-                let agents = agents.map(|agent| if reads { agent } else { on_wall(agent) });
+                let agents =
+                    agents.map(|agent| if reads { agent } else { redact_for_wallboard(agent) });
                 (agents.collect(), total)
             },
         );
@@ -154,7 +155,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let taken = self.take(Viewer::Caller(caller), request.linearizable, |centre, scope| {
             let slot = centre.agent_slot(&id);
             let slot = slot.filter(|slot| scope.has_agent(centre.tables().agent(*slot)));
-            let slot = slot.ok_or_else(|| not_there("agent", id.as_str()))?;
+            let slot = slot.ok_or_else(|| not_found_status("agent", id.as_str()))?;
             Ok((centre.board(), scope.clone(), slot))
         });
         let (freshness, (board, scope, slot)) = taken.await?;
@@ -205,7 +206,7 @@ pub(in crate::api) fn status(board: &Board, scope: &Scope, agent: &Agent) -> api
 }
 
 /// Strips contacts, counters and the phone from an agent's status for display on a wallboard.
-fn on_wall(agent: api::AgentStatus) -> api::AgentStatus {
+fn redact_for_wallboard(agent: api::AgentStatus) -> api::AgentStatus {
     api::AgentStatus { work: Vec::new(), metrics: None, outgoing: None, phone: None, ..agent }
 }
 

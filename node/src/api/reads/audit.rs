@@ -39,7 +39,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let is_partial = !is_export && self.is_incomplete_before(wanted.to);
         let (records, state) = (self.records.clone(), self.node.state().clone());
         let looked = self.look(
-            Viewer::Unlimited,
+            Viewer::Unscoped,
             request.linearizable,
             |centre, _| Ok((centre.trail().clone(), Expiry::at(centre.now(), centre.retention()))),
             move |_, _, (trail, Expiry { audit: deleted_before, .. })| {

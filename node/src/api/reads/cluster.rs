@@ -19,12 +19,12 @@ use proto::stored::v1 as stored;
 use tonic::Status;
 
 use super::freshness::{is_current, time_zone};
-use super::lines::between_sites;
+use super::lines::inter_site_links;
 use super::{ReadsService, Viewer};
 use crate::api::sight::has_queue;
 use crate::node::Node;
-use crate::peers::WentBack;
-use crate::seams::Room;
+use crate::peers::RollbackState;
+use crate::seams::DiskSpace;
 use crate::storage::records::Period;
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
@@ -47,13 +47,13 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
 
 /// Cluster status without the parts that take milliseconds to compute: the sites, which need a scan
 /// of all agents, and the state hash.
-pub(in crate::api) struct InState {
+pub(in crate::api) struct BasicClusterStatus {
     cluster: api::ClusterStatus,
     to_hash: StateToHash,
 }
 
 /// Extracts the inexpensive part of the cluster status.
-pub(in crate::api) fn in_state(centre: &Centre) -> InState {
+pub(in crate::api) fn in_state(centre: &Centre) -> BasicClusterStatus {
     let (contacts, agents, queues, _) = centre.counts();
     let nodes = centre.members().map(|(known, site)| api::NodeStatus {
         node: known.id.0,
@@ -88,16 +88,16 @@ pub(in crate::api) fn in_state(centre: &Centre) -> InState {
         lines: Vec::new(),
         lines_shortened: false,
     };
-    InState { cluster, to_hash: centre.state_to_hash() }
+    BasicClusterStatus { cluster, to_hash: centre.state_to_hash() }
 }
 
 /// Adds the sites and the state hash to the cluster status and restricts it to `scope`.
 pub(in crate::api) fn with_sites(
     board: &Board,
     scope: &Scope,
-    in_state: InState,
+    in_state: BasicClusterStatus,
 ) -> api::ClusterStatus {
-    let InState { cluster, to_hash } = in_state;
+    let BasicClusterStatus { cluster, to_hash } = in_state;
     let state_hash = format!("{:032x}", to_hash.state_hash());
     let sites = board.site_rows_within(scope).into_iter().map(site_status).collect();
     let mut cluster = api::ClusterStatus { state_hash, sites, ..cluster };
@@ -182,11 +182,11 @@ pub(in crate::api) fn complete<RT: AsyncRuntime>(
             true => node.vitals(),
             false => heard.map(|(reading, _)| reading.vitals).unwrap_or_default(),
         };
-        if let Some(Room { free, size }) = vitals.disk {
+        if let Some(DiskSpace { free, size }) = vitals.disk {
             (status.disk_free, status.disk_size) = (free, size);
         }
         status.certificate_until_ms = vitals.certificate_until_ms;
-        status.went_back = vitals.went_back == Some(WentBack::Lacks);
+        status.went_back = vitals.went_back == Some(RollbackState::MissingEntries);
         if let Some(Period { from, to }) = vitals.records_missing {
             // A gap without a later record extends to the present.
             let until_ms = to.0.min(freshness.now_ms);
@@ -196,10 +196,10 @@ pub(in crate::api) fn complete<RT: AsyncRuntime>(
     }
     let sites: BTreeMap<_, _> =
         statuses.iter().map(|(number, status)| (*number, status.site.as_str())).collect();
-    let mut reported = node.neighbours().lines_of_peers();
+    let mut reported = node.neighbours().peer_links();
     reported.insert(node.number(), (node.neighbours().lines(), Duration::ZERO));
     (cluster.lines, cluster.lines_shortened) =
-        between_sites(&node.directory().own().site, &sites, &reported);
+        inter_site_links(&node.directory().own().site, &sites, &reported);
     cluster.nodes = statuses.into_values().collect();
     if is_current(freshness) {
         // With many sites, this field would dominate the response.

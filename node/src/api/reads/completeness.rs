@@ -123,7 +123,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             unmerged_since(IslandRisk::of(site, centre.now()), &nodes)
         });
         // Without a quorum, this node misses whatever the other nodes commit.
-        let frozen = (!node.is_quorum_recent(known.age)).then(|| node.holds_until(known, centre));
+        let frozen = (!node.is_quorum_recent(known.age)).then(|| node.current_as_of(known, centre));
         islands.chain(frozen).min()
     }
 

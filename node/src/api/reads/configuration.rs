@@ -30,7 +30,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         &self,
         api::GetConfigurationRequest { whole }: api::GetConfigurationRequest,
     ) -> Result<BoxStream<'static, Result<api::ConfiguredObject, Status>>, Status> {
-        let taken = self.take(Viewer::Unlimited, true, |centre, _| Ok(centre.configuration()));
+        let taken = self.take(Viewer::Unscoped, true, |centre, _| Ok(centre.configuration()));
         let (freshness, configuration) = taken.await?;
         let objects = RT::spawn_blocking(move || objects_to_wire(configuration, whole)).await;
         let objects = objects.map_err(|error| Status::internal(error.to_string()))?;

@@ -23,13 +23,13 @@ use proto::stored::v1 as stored;
 use tonic::Status;
 
 use super::{
-    PAGE_ROWS_MAX, ReadsService, Viewer, are_there, malformed, not_there, one_of, page, page_rows,
-    parse, wanted_text,
+    PAGE_ROWS_MAX, ReadsService, Viewer, check_filter_targets, malformed, not_found_status, one_of,
+    page, page_rows, parse, parse_search_text,
 };
 use crate::api::caught_up::knows_erased;
 use crate::api::lacking::{not_found, unreadable};
-use crate::api::sight::{Sight, has_live};
-use crate::api::ways::{PASSED_TOLD_MAX, Ways, note_wrap_up};
+use crate::api::sight::{VisibleScope, has_live};
+use crate::api::ways::{CHUNK_EVENTS_MAX, HistoryReader, append_late_wrap_up};
 use crate::storage::StorageError;
 use crate::storage::records::{By, Forgotten, LoggedRecord, RecordStore};
 
@@ -38,14 +38,14 @@ const STAGES: [&str; 8] =
 /// Maximum number of records returned for one contact id.
 const RECORDS_MAX: usize = 16;
 
-struct Filter {
+struct LiveContactFilter {
     queue: Option<QueueId>,
     site: Option<SiteId>,
     stage: Option<String>,
     text: String,
 }
 
-impl Filter {
+impl LiveContactFilter {
     fn wants(&self, board: &Board, contact: &Contact) -> bool {
         let Self { queue, site, stage, text } = self;
         queue.as_ref().is_none_or(|id| board.queue(contact.queue).id() == id)
@@ -62,11 +62,11 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         request: api::ListContactsRequest,
     ) -> Result<api::ListContactsResponse, Status> {
         one_of(request.stage.as_deref(), "stage", &STAGES)?;
-        let filter = Filter {
+        let filter = LiveContactFilter {
             queue: parse(request.queue, QueueId::new)?,
             site: parse(request.site, SiteId::new)?,
             stage: request.stage,
-            text: wanted_text(&request.text)?,
+            text: parse_search_text(&request.text)?,
         };
         let size = page_rows(request.page_size)?;
         let skip = usize::try_from(request.skip).unwrap_or(usize::MAX);
@@ -74,7 +74,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             Viewer::Caller(caller),
             request.linearizable,
             |centre, _| {
-                are_there(centre, filter.queue.as_ref(), filter.site.as_ref())?;
+                check_filter_targets(centre, filter.queue.as_ref(), filter.site.as_ref())?;
                 Ok(filter)
             },
             move |board, scope, filter| {
@@ -109,11 +109,11 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             },
             move |board, scope, (slot, closed, id, forgotten)| {
                 let recent = state.recent_of_contact(&id);
-                let sight = Sight::new(scope, &state);
-                let is_seen = |record: &ContactRecord| sight.has_record(record);
+                let sight = VisibleScope::new(scope, &state);
+                let is_seen = |record: &ContactRecord| sight.is_record_visible(record);
                 let found = latest_records(&records, &recent, &id, &forgotten, is_seen)?;
                 let mut found = found.within(scope);
-                let (ways, mut room) = (Ways::new(&records, &recent), PASSED_TOLD_MAX);
+                let (ways, mut room) = (HistoryReader::new(&records, &recent), CHUNK_EVENTS_MAX);
                 let live = slot.map(|slot| whole(board, board.contact(slot), &ways, &mut room));
                 let live = live.transpose()?;
                 for record in &mut found.records {
@@ -137,7 +137,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             // Only recorded data requires the erasure check; a live contact is always shown.
             knows_erased?;
         } else if live.is_none() && closed.is_none() {
-            let nothing = not_there("contact", &request.contact);
+            let nothing = not_found_status("contact", &request.contact);
             return Err(not_found(&self.node, nothing.message(), incomplete));
         }
         let amendments = amendments.into_iter().map(|(_, amendment)| amendment).collect();
@@ -148,11 +148,11 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
 }
 
 /// Returns the matching live contacts, ordered by sequence number.
-pub(super) fn live_of(
+pub(super) fn matching_live_contacts(
     board: &Board,
     scope: &Scope,
     consultations: bool,
-    ways: &Ways<'_>,
+    ways: &HistoryReader<'_>,
     is_wanted: impl Fn(&Contact) -> bool,
 ) -> Result<Vec<api::ContactStatus>, StorageError> {
     let is_meant = |contact: &&Contact| {
@@ -163,18 +163,18 @@ pub(super) fn live_of(
     let mut found: Vec<_> = board.contacts().filter(is_meant).collect();
     found.sort_by_key(|contact| contact.seq);
     found.truncate(PAGE_ROWS_MAX as usize);
-    let mut room = PASSED_TOLD_MAX;
+    let mut room = CHUNK_EVENTS_MAX;
     found.into_iter().map(|contact| whole(board, contact, ways, &mut room)).collect()
 }
 
 /// Returns the list row for a live contact, including the attributes that identify its customer.
 fn listed(board: &Board, contact: &Contact) -> api::ContactStatus {
-    let attributes = of_customer(contact.channel, &contact.attributes);
+    let attributes = identifying_attributes(contact.channel, &contact.attributes);
     api::ContactStatus { attributes: attributes.encode_to_vec().into(), ..status(board, contact) }
 }
 
 /// Returns the attributes that identify a customer, omitting values too long for a list.
-fn of_customer(channel: Channel, attributes: &Attributes) -> stored::Attributes {
+fn identifying_attributes(channel: Channel, attributes: &Attributes) -> stored::Attributes {
     let number = if channel == Channel::Outgoing { "to" } else { "from" };
     let known = ["name", "callback", number].into_iter().filter_map(|name| {
         let value = attributes.value(name).filter(|value| value.len() <= CUSTOMER_BYTES_MAX)?;
@@ -187,7 +187,7 @@ fn of_customer(channel: Channel, attributes: &Attributes) -> stored::Attributes 
 fn whole(
     board: &Board,
     contact: &Contact,
-    ways: &Ways<'_>,
+    ways: &HistoryReader<'_>,
     room: &mut usize,
 ) -> Result<api::ContactStatus, StorageError> {
     let Contact { id, arrived, way, .. } = contact;
@@ -262,7 +262,7 @@ impl Found {
                 Amended::Passage(_) => {}
                 Amended::WrappedUp(agent) => {
                     if let Some(record) = self.records.front_mut() {
-                        note_wrap_up(record, agent, logged.stamp);
+                        append_late_wrap_up(record, agent, logged.stamp);
                     }
                 }
                 _ => {
@@ -408,7 +408,7 @@ mod tests {
             .try_fold(Attributes::default(), |all, (name, value)| all.behind(name, value));
         let all = all.unwrap();
         let known = |channel, attributes: &Attributes| {
-            let items = of_customer(channel, attributes).items.into_iter();
+            let items = identifying_attributes(channel, attributes).items.into_iter();
             items.map(|item| item.value).collect::<Vec<_>>()
         };
         assert_eq!(known(Channel::Voice, &all), ["Max", "+380441234567"]);

@@ -14,7 +14,7 @@ use crate::storage::StorageError;
 use crate::storage::records::{By, LoggedRecord, Query, RecordStore};
 
 /// Number of a customer's contacts read per page. Most customers have only a few.
-const CONTACTS_AT_ONCE: usize = 10;
+const CONTACTS_PER_PAGE: usize = 10;
 
 pub(super) struct Customers<'a> {
     records: &'a RecordStore,
@@ -50,7 +50,7 @@ impl<'a> Customers<'a> {
         after: Option<String>,
         mut is_true: impl FnMut(&LoggedRecord) -> Result<bool, StorageError>,
     ) -> Result<bool, StorageError> {
-        let (by, limit) = (By::Customer(name.to_owned()), CONTACTS_AT_ONCE);
+        let (by, limit) = (By::Customer(name.to_owned()), CONTACTS_PER_PAGE);
         let mut query = Query { by, from: time.start, to: time.end, limit, after };
         loop {
             let page = self.records.find(&query)?;

@@ -9,7 +9,7 @@ use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use tonic::Status;
 
-use super::{ReadsService, Viewer, not_there};
+use super::{ReadsService, Viewer, not_found_status};
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
     pub(super) async fn drill(
@@ -17,12 +17,12 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         request: api::GetDrillRequest,
     ) -> Result<api::GetDrillResponse, Status> {
         let api::GetDrillRequest { linearizable, drill } = request;
-        let taken = self.take(Viewer::Unlimited, linearizable, |centre, _| {
+        let taken = self.take(Viewer::Unscoped, linearizable, |centre, _| {
             let found = match drill {
                 0 => centre.drills().last(),
                 number => centre.drill(DrillId(number)),
             };
-            let found = found.ok_or_else(|| not_there("drill", &drill.to_string()))?;
+            let found = found.ok_or_else(|| not_found_status("drill", &drill.to_string()))?;
             Ok((found.clone(), centre.islands_of(found)))
         });
         let (freshness, (drill, islands)) = taken.await?;

@@ -11,7 +11,7 @@ use proto::api::v1 as api;
 use proto::api::v1::explain_contact_response::{ExcludedAgent, Exclusion};
 use tonic::Status;
 
-use super::{ReadsService, Viewer, malformed, not_there};
+use super::{ReadsService, Viewer, malformed, not_found_status};
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
     pub(super) async fn explain(
@@ -23,16 +23,20 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         // Only the matcher knows which rule excludes an agent, and a fork does not include it.
         let taken = self.take(Viewer::Caller(caller), request.linearizable, |centre, scope| {
             let explanation = centre.explain_within(scope, &id);
-            let explanation = explanation.ok_or_else(|| not_there("live contact", id.as_str()))?;
+            let explanation =
+                explanation.ok_or_else(|| not_found_status("live contact", id.as_str()))?;
             Ok((explanation, centre.now()))
         });
         let (freshness, (mut explanation, entry)) = taken.await?;
         explanation.waited.0 += LogTime(freshness.now_ms).since(entry).0;
-        Ok(explained(freshness, explanation))
+        Ok(explanation_to_wire(freshness, explanation))
     }
 }
 
-fn explained(freshness: api::Freshness, explanation: Explanation) -> api::ExplainContactResponse {
+fn explanation_to_wire(
+    freshness: api::Freshness,
+    explanation: Explanation,
+) -> api::ExplainContactResponse {
     let Explanation {
         contact,
         queue,

@@ -46,7 +46,7 @@ pub(in crate::api) fn to_wire<RT: AsyncRuntime>(
         applied: token.index,
         lag: committed.saturating_sub(token.index),
         age_ms: known.age.map(|age| u64::try_from(age.as_millis()).unwrap_or(u64::MAX)),
-        now_ms: node.holds_until(known, view.centre()).0,
+        now_ms: node.current_as_of(known, view.centre()).0,
         token: Some(api::Token { epoch: token.epoch, index: token.index }),
         halted: node.state().halted().map(ToString::to_string),
         time_zone: time_zone(view.centre()),

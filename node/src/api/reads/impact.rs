@@ -14,7 +14,7 @@ use proto::api::v1::site_impact as wire;
 use tonic::Status;
 
 use super::cluster::agent_counts;
-use super::{ReadsService, Viewer, malformed, not_there};
+use super::{ReadsService, Viewer, malformed, not_found_status};
 use crate::node::Node;
 use crate::peers::SILENT_AFTER;
 use crate::raft::NodeId;
@@ -27,16 +27,16 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let id = SiteId::new(&request.site).map_err(malformed)?;
         let site = id.clone();
         let looked = self.look(
-            Viewer::Unlimited,
+            Viewer::Unscoped,
             request.linearizable,
             |centre, _| match centre.site(&id) {
                 Some(_) => Ok(centre.attached_only_at(&id)),
-                None => Err(not_there("site", id.as_str())),
+                None => Err(not_found_status("site", id.as_str())),
             },
             move |board, _, cut_off| board.site_impact(&site, &cut_off).map(to_wire),
         );
         let (freshness, impact) = looked.await?;
-        let quorum = quorum_left(&self.node, freshness.leader, id.as_str());
+        let quorum = remaining_quorum(&self.node, freshness.leader, id.as_str());
         // The site exists in the fork, since both come from the same view.
         let impact = impact.map(|impact| api::SiteImpact { quorum: Some(quorum), ..impact });
         Ok(api::GetSiteImpactResponse { freshness: Some(freshness), impact })
@@ -115,7 +115,7 @@ fn per_mille(load: Load) -> Option<u64> {
 }
 
 /// Returns the quorum that would remain without the nodes of a site.
-pub(in crate::api) fn quorum_left<RT: AsyncRuntime>(
+pub(in crate::api) fn remaining_quorum<RT: AsyncRuntime>(
     node: &Node<RT>,
     leader: Option<NodeId>,
     site: &str,

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use proto::api::v1 as api;
 
-use crate::peers::{Line, LinesFrom};
+use crate::peers::{Line, NodeLinks};
 use crate::raft::NodeId;
 
 /// Maximum number of sites for which all links are reported: 240 links of about 25 bytes each.
@@ -15,10 +15,10 @@ const SITES_MAX: usize = 16;
 ///
 /// A shortened list omits healthy links that do not involve `own`, this node's site. `reported`
 /// holds each node's links and the age of its report.
-pub(super) fn between_sites(
+pub(super) fn inter_site_links(
     own: &str,
     sites: &BTreeMap<NodeId, &str>,
-    reported: &BTreeMap<NodeId, (LinesFrom, Duration)>,
+    reported: &BTreeMap<NodeId, (NodeLinks, Duration)>,
 ) -> (Vec<api::LineStatus>, bool) {
     let mut between: BTreeMap<(&str, &str), (Line, Duration)> = BTreeMap::new();
     for (node, (lines, age)) in reported {
@@ -79,7 +79,7 @@ mod tests {
             (*node, (lines.iter().copied().collect(), Duration::from_secs(*age)))
         };
         let reported = reported.iter().map(report).collect();
-        let (told, is_shortened) = between_sites("kyiv", &SITES.into(), &reported);
+        let (told, is_shortened) = inter_site_links("kyiv", &SITES.into(), &reported);
         assert!(!is_shortened);
         told
     }
@@ -128,14 +128,14 @@ mod tests {
     fn large_cluster_reports_only_broken_and_own_links() {
         let names: Vec<_> = (1..=20).map(|node| format!("city-{node}")).collect();
         let sites = (1..).zip(names.iter().map(String::as_str)).collect();
-        let lines = |node: NodeId| -> LinesFrom {
+        let lines = |node: NodeId| -> NodeLinks {
             let others = (1..=20).filter(|peer| *peer != node);
             others.map(|peer| (peer, works(9))).collect()
         };
         let mut reported: BTreeMap<_, _> =
             (1..=20).map(|node| (node, (lines(node), Duration::ZERO))).collect();
         reported.get_mut(&7).unwrap().0.insert(8, Line::Broken);
-        let (told, is_shortened) = between_sites("city-1", &sites, &reported);
+        let (told, is_shortened) = inter_site_links("city-1", &sites, &reported);
         assert!(is_shortened);
         let others = told.iter().filter(|line| ![&line.from, &line.to].contains(&&names[0]));
         let others: Vec<_> = others.cloned().collect();

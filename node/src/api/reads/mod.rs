@@ -43,13 +43,13 @@ mod webhooks;
 mod words;
 
 pub use configuration::{objects_to_wire, rules_to_wire};
-pub(super) use impact::quorum_left;
+pub(super) use impact::remaining_quorum;
 pub(super) use outcome::first_answer;
 pub(super) use preview::REQUEST_BYTES_MAX;
 pub use preview::preview_to_wire;
 pub(super) use search::has_any;
-pub use traces::hand_over_traces;
-pub(super) use traces::leave_trace;
+pub(super) use traces::audit_customer_read;
+pub use traces::submit_read_audits;
 
 use std::cmp::Ordering;
 use std::sync::Arc;
@@ -70,16 +70,16 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tonic::{Request, Response, Status};
 
 use crate::api::intake::{caller, who};
-use crate::api::permissions::{COUNTING, READING, scope_of};
+use crate::api::permissions::{READER_ROLES, STATS_READER_ROLES, scope_of};
 use crate::island::Islands;
 use crate::node::Node;
 use crate::storage::records::RecordStore;
 
 /// Maximum number of concurrent scans of all agents or contacts. Each takes a few milliseconds of
 /// CPU time.
-const LOOKS_MAX: usize = 4;
+const CONCURRENT_SCANS_MAX: usize = 4;
 /// Maximum time that a read waits for a permit.
-const TURN_DEADLINE: Duration = Duration::from_secs(10);
+const PERMIT_TIMEOUT: Duration = Duration::from_secs(10);
 /// The default number of rows on a page.
 const PAGE_ROWS: u32 = 100;
 /// Maximum number of rows per page. 1,000 agents with 64 skills and queues each take about 5 MB.
@@ -94,17 +94,17 @@ pub enum Viewer<'a> {
     Counter(&'a PrincipalId),
     /// No scope applies: the access table denies scoped callers, the data is the caller's own, or
     /// the result stays inside this node.
-    Unlimited,
+    Unscoped,
 }
 
 impl Viewer<'_> {
     fn scope(self, centre: &Centre) -> Result<Scope, Status> {
         let scope = match self {
-            Self::Caller(principal) => scope_of(centre, principal, READING),
+            Self::Caller(principal) => scope_of(centre, principal, READER_ROLES),
             // A caller with a full read role keeps that role's scope.
-            Self::Counter(principal) => scope_of(centre, principal, READING)
-                .or_else(|_| scope_of(centre, principal, COUNTING)),
-            Self::Unlimited => Ok(Scope::default()),
+            Self::Counter(principal) => scope_of(centre, principal, READER_ROLES)
+                .or_else(|_| scope_of(centre, principal, STATS_READER_ROLES)),
+            Self::Unscoped => Ok(Scope::default()),
         };
         scope.map_err(|why| Status::permission_denied(format!("reading {why}")))
     }
@@ -138,7 +138,7 @@ impl<RT: AsyncRuntime> Clone for ReadsService<RT> {
 impl<RT: AsyncRuntime> ReadsService<RT> {
     pub fn new(node: Node<RT>, records: Arc<RecordStore>) -> Self {
         let turns = |count| Arc::new(Semaphore::new(count));
-        let (looks, reports, previews) = (turns(LOOKS_MAX), turns(1), turns(1));
+        let (looks, reports, previews) = (turns(CONCURRENT_SCANS_MAX), turns(1), turns(1));
         Self { node, records, islands: None, looks, reports, previews }
     }
 
@@ -163,7 +163,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
 
     /// Runs `take` on the current state and returns the result with its freshness. Blocks the apply
     /// loop while it runs.
-    fn take_now<T>(
+    fn read_current_state<T>(
         &self,
         viewer: Viewer<'_>,
         take: impl FnOnce(&Centre, &Scope) -> Result<T, Status>,
@@ -181,11 +181,11 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         take: impl FnOnce(&Centre, &Scope) -> Result<T, Status>,
     ) -> Result<(api::Freshness, T), Status> {
         self.current(linearizable).await?;
-        self.take_now(viewer, take)
+        self.read_current_state(viewer, take)
     }
 
     async fn turn(turns: &Arc<Semaphore>) -> Result<OwnedSemaphorePermit, Status> {
-        let turn = RT::timeout(TURN_DEADLINE, turns.clone().acquire_owned()).await;
+        let turn = RT::timeout(PERMIT_TIMEOUT, turns.clone().acquire_owned()).await;
         let busy = || Status::unavailable("this node has too much to look up; try again");
         // The semaphore is never closed.
         turn.map_err(|_| busy())?.map_err(|_| busy())
@@ -208,9 +208,10 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         // dashboards.
         self.current(linearizable).await?;
         let turn = Self::turn(&self.looks).await?;
-        let (freshness, (taken, scope, board)) = self.take_now(viewer, |centre, scope| {
-            Ok((take(centre, scope)?, scope.clone(), centre.board()))
-        })?;
+        let (freshness, (taken, scope, board)) = self
+            .read_current_state(viewer, |centre, scope| {
+                Ok((take(centre, scope)?, scope.clone(), centre.board()))
+            })?;
         let board = board.at(LogTime(freshness.now_ms));
         let answer = RT::spawn_blocking(move || {
             let answer = answer(&board, &scope, taken);
@@ -302,9 +303,9 @@ impl<RT: AsyncRuntime> Reads for ReadsService<RT> {
         request: Request<api::GetRulesRequest>,
     ) -> Result<Response<api::GetRulesResponse>, Status> {
         let caller = caller(&request)?;
-        let rules = self.take(Viewer::Unlimited, true, |centre, _| {
+        let rules = self.take(Viewer::Unscoped, true, |centre, _| {
             // Scoped callers get the same subset as agents.
-            let scope = scope_of(centre, &caller, READING);
+            let scope = scope_of(centre, &caller, READER_ROLES);
             let reads_all = scope.is_ok_and(|scope| scope.is_everything());
             Ok(if reads_all {
                 configuration::rules_to_wire(centre)
@@ -400,19 +401,19 @@ pub(super) fn malformed(why: Rejection) -> Status {
     Status::invalid_argument(why.to_string())
 }
 
-fn not_there(what: &str, id: &str) -> Status {
+fn not_found_status(what: &str, id: &str) -> Status {
     Status::not_found(format!("there is no {what} {id}"))
 }
 
 /// Checks that the queue and site in a filter exist.
-fn are_there(
+fn check_filter_targets(
     centre: &Centre,
     queue: Option<&QueueId>,
     site: Option<&SiteId>,
 ) -> Result<(), Status> {
     match (queue, site) {
-        (Some(id), _) if centre.queue(id).is_none() => Err(not_there("queue", id.as_str())),
-        (_, Some(id)) if centre.site(id).is_none() => Err(not_there("site", id.as_str())),
+        (Some(id), _) if centre.queue(id).is_none() => Err(not_found_status("queue", id.as_str())),
+        (_, Some(id)) if centre.site(id).is_none() => Err(not_found_status("site", id.as_str())),
         _ => Ok(()),
     }
 }
@@ -434,7 +435,7 @@ pub(super) fn page_rows(asked: u32) -> Result<usize, Status> {
 }
 
 /// Validates a search text and [folds](language::fold) it for comparison.
-pub(super) fn wanted_text(text: &str) -> Result<String, Status> {
+pub(super) fn parse_search_text(text: &str) -> Result<String, Status> {
     if text.len() > LABEL_BYTES_MAX {
         let words = format!("a text that is looked for has at most {LABEL_BYTES_MAX} bytes");
         return Err(Status::invalid_argument(words));

@@ -37,7 +37,7 @@ pub(in crate::api) fn page<T>(
     mut pick: impl FnMut(&LoggedRecord) -> Option<T>,
 ) -> Result<Page<T>, StorageError> {
     if wanted.newest_first {
-        return page_back(records, recent, wanted, pick);
+        return page_in_reverse(records, recent, wanted, pick);
     }
     let mut picked = Vec::new();
     let mut is_disk_read = false;
@@ -76,7 +76,7 @@ pub(in crate::api) fn page<T>(
 
 /// Returns a page in reverse order, starting at the latest record. Skips duplicates of recent
 /// records that are also on disk.
-fn page_back<T>(
+fn page_in_reverse<T>(
     records: &RecordStore,
     recent: &[Arc<LoggedRecord>],
     mut wanted: Wanted,
@@ -90,7 +90,7 @@ fn page_back<T>(
     let mut recent = recent[..left].iter().rev().filter(is_in_time).peekable();
     let mut picked = Vec::new();
     for _ in 0..PAGES_MAX {
-        let found = records.find_back(&Query {
+        let found = records.find_newest_first(&Query {
             by: wanted.by.clone(),
             from: wanted.from,
             to: wanted.to,
@@ -100,9 +100,9 @@ fn page_back<T>(
         let is_disk_read = found.next.is_none();
         let mut all = Vec::new();
         for logged in found.records {
-            let at = place(&logged);
-            while let Some(later) = recent.next_if(|recent| place(recent) >= at) {
-                if place(later) > at {
+            let at = record_position(&logged);
+            while let Some(later) = recent.next_if(|recent| record_position(recent) >= at) {
+                if record_position(later) > at {
                     all.push(later.clone());
                 }
             }
@@ -127,13 +127,13 @@ fn page_back<T>(
     Ok((picked, wanted.after))
 }
 
-fn place(logged: &LoggedRecord) -> (u64, u32) {
+fn record_position(logged: &LoggedRecord) -> (u64, u32) {
     (logged.index, logged.ordinal)
 }
 
 /// Returns a drill-down page for a report figure: first the contacts recorded soon after its
 /// period, then the late ones.
-pub(super) fn page_of_number<T>(
+pub(super) fn drill_down_page<T>(
     records: &RecordStore,
     recent: &[Arc<LoggedRecord>],
     wanted: Wanted,
@@ -261,7 +261,7 @@ mod tests {
             let recent: Vec<_> = recent.map(Arc::new).collect();
             for (limit, newest_first) in (1..=5).flat_map(|limit| [(limit, false), (limit, true)]) {
                 let found = read_all(start..end, limit, newest_first, |wanted| {
-                    page_of_number(&store, &recent, wanted, |logged| Some(logged.index))
+                    drill_down_page(&store, &recent, wanted, |logged| Some(logged.index))
                 });
                 assert_eq!(found, [1, 2, 3, 4], "{on_disk} on the disk, {limit} a page");
             }

@@ -17,7 +17,7 @@ use acd::time::LogTime;
 use acd::way::Passage;
 
 use super::search::Filter;
-use crate::api::ways::Ways;
+use crate::api::ways::HistoryReader;
 use crate::storage::StorageError;
 use crate::storage::records::{By, LoggedRecord, RecordStore};
 
@@ -25,7 +25,7 @@ use crate::storage::records::{By, LoggedRecord, RecordStore};
 pub(super) struct Places<'a> {
     records: &'a RecordStore,
     recent: &'a [Arc<LoggedRecord>],
-    ways: &'a Ways<'a>,
+    ways: &'a HistoryReader<'a>,
     filter: &'a Filter,
     /// Whether the list is a drill-down for a report figure.
     is_of_number: bool,
@@ -41,14 +41,14 @@ impl<'a> Places<'a> {
     pub fn new(
         records: &'a RecordStore,
         recent: &'a [Arc<LoggedRecord>],
-        ways: &'a Ways<'a>,
+        ways: &'a HistoryReader<'a>,
         filter: &'a Filter,
         is_of_number: bool,
         by: &By,
     ) -> Self {
         let is_of_whole_contacts = match by {
             By::Customer(_) | By::Customers(_) => true,
-            By::Marked(mark, _) => mark.is_of_end(),
+            By::Marked(mark, _) => mark.is_outcome(),
             _ => false,
         };
         let finds_passages = is_of_number && !is_of_whole_contacts;
@@ -71,12 +71,12 @@ impl<'a> Places<'a> {
     {
         if let Some((contact, passage)) = logged.record.passage() {
             let has_place = self.finds_passages
-                && self.counts(passage)
+                && self.matches_chunk(passage)
                 && self.first(contact, passage.arrived)? == Some(passage.earlier);
             return if has_place { self.closed(contact, passage.arrived) } else { Ok(None) };
         }
         let Record::Contact(record) = &logged.record else { return Ok(None) };
-        Ok(self.has_own_place(record)?.then_some(Cow::Borrowed(logged)))
+        Ok(self.check_listed_at_record(record)?.then_some(Cow::Borrowed(logged)))
     }
 
     /// Returns whether a contact belongs in the list.
@@ -85,31 +85,31 @@ impl<'a> Places<'a> {
     ///
     /// Returns any error from [`RecordStore::find`].
     pub fn has(&mut self, record: &ContactRecord) -> Result<bool, StorageError> {
-        Ok(self.filter.has(record) || self.counts_before(record)?)
+        Ok(self.filter.has(record) || self.check_listed_by_chunk(record)?)
     }
 
     /// Returns whether a contact is listed at the position of its own record.
-    fn has_own_place(&mut self, record: &ContactRecord) -> Result<bool, StorageError> {
+    fn check_listed_at_record(&mut self, record: &ContactRecord) -> Result<bool, StorageError> {
         if self.finds_passages {
-            return Ok(self.filter.has(record) && !self.counts_before(record)?);
+            return Ok(self.filter.has(record) && !self.check_listed_by_chunk(record)?);
         }
         self.has(record)
     }
 
     /// Returns whether a contact is listed because of one of its history chunks.
-    fn counts_before(&mut self, record: &ContactRecord) -> Result<bool, StorageError> {
+    fn check_listed_by_chunk(&mut self, record: &ContactRecord) -> Result<bool, StorageError> {
         let may_be = record.passages.is_some()
             && self.filter.fits(record)
-            && (self.is_of_number || self.is_of_kind(record.channel));
+            && (self.is_of_number || self.matches_channel(record.channel));
         Ok(may_be && self.first(&record.contact, record.arrived)?.is_some())
     }
 
-    fn is_of_kind(&self, kind: Channel) -> bool {
+    fn matches_channel(&self, kind: Channel) -> bool {
         self.filter.channel.is_none_or(|channel| kind == channel)
     }
 
-    fn counts(&self, passage: &Passage) -> bool {
-        (!self.is_of_number || self.is_of_kind(passage.channel))
+    fn matches_chunk(&self, passage: &Passage) -> bool {
+        (!self.is_of_number || self.matches_channel(passage.channel))
             && self.filter.number.as_ref().is_some_and(|number| number.counts_passage(passage))
     }
 
@@ -128,7 +128,7 @@ impl<'a> Places<'a> {
         let since = self.filter.number.as_ref().map_or(arrived, |number| number.time.start);
         let mut first = None;
         self.ways.passages((contact, arrived), since, |passage| {
-            if !self.counts(passage) {
+            if !self.matches_chunk(passage) {
                 return ControlFlow::Continue(());
             }
             first = Some(passage.earlier);
@@ -164,7 +164,7 @@ mod tests {
     use proto::api::v1 as api;
 
     use super::*;
-    use crate::api::reads::paged::{Wanted, page_of_number};
+    use crate::api::reads::paged::{Wanted, drill_down_page};
     use crate::api::reads::search::Search;
     use crate::api::reads::testing::store_of;
     use crate::storage::records::tests::contact;
@@ -185,7 +185,7 @@ mod tests {
             ..api::ListRecordsRequest::default()
         };
         let Search { filter, by, time, .. } = Search::parse(&request).unwrap();
-        let ways = Ways::new(records, recent.iter().map(Arc::as_ref));
+        let ways = HistoryReader::new(records, recent.iter().map(Arc::as_ref));
         let (mut all, mut after) = (Vec::new(), None);
         loop {
             let mut places = Places::new(records, recent, &ways, &filter, true, &by);
@@ -196,7 +196,7 @@ mod tests {
                 let Record::Contact(record) = &found.record else { panic!("{found:?}") };
                 Some(record.contact.to_string())
             };
-            let (page, next) = page_of_number(records, recent, wanted, pick).unwrap();
+            let (page, next) = drill_down_page(records, recent, wanted, pick).unwrap();
             assert!(page.len() <= limit);
             all.extend(page);
             after = next;

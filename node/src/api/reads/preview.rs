@@ -28,27 +28,27 @@ use tonic::Status;
 use super::cluster::agent_counts;
 use super::outcome::answer_to_wire;
 use super::{ReadsService, Viewer, malformed, parse};
-use crate::api::sight::{Choice, Sight, has_queue};
+use crate::api::sight::{Choice, VisibleScope, has_queue};
 use crate::rpc::Caller;
 
 /// Maximum request size in bytes: a full log entry of commands at 800 bytes each.
 pub(in crate::api) const REQUEST_BYTES_MAX: usize = 8 << 20;
 /// Maximum simulated time after the commands, enough for effects that a command defers to a
 /// deadline.
-const AFTER_MAX: Millis = Millis::minutes(1);
+const SIMULATED_TIME_MAX: Millis = Millis::minutes(1);
 /// Time budget for all commands of a preview. Most take under 0.1 ms, but changing a queue visits
 /// all of its waiting contacts.
-const WORK_MAX: Duration = Duration::from_secs(5);
+const PREVIEW_TIME_BUDGET: Duration = Duration::from_secs(5);
 /// Pause after a copy, as a multiple of its duration, so that previews block the log at most a
 /// tenth of the time.
-const REST: u32 = 10;
+const PAUSE_FACTOR: u32 = 10;
 /// Maximum number of events returned: about 1 MB if each carries the record of a closed contact.
 const EVENTS_MAX: usize = 1_000;
 /// Maximum number of contact ids listed per predicted outcome.
-const NAMED_MAX: usize = 10;
+const LISTED_CONTACTS_MAX: usize = 10;
 
 /// The commands to preview and the time to simulate afterwards.
-struct Plan {
+struct PreviewPlan {
     submissions: Vec<Submission>,
     after: Millis,
 }
@@ -65,7 +65,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             return Err(Status::permission_denied(words));
         }
         let linearizable = request.linearizable;
-        let plan = Plan::of(&principal, request)?;
+        let plan = PreviewPlan::of(&principal, request)?;
         self.current(linearizable).await?;
         let turn = Self::turn(&self.previews).await?;
         let service = self.clone();
@@ -81,7 +81,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                 .unwrap_or_else(|error| (Err(Status::internal(error.to_string())), Duration::ZERO));
             // The caller may have disconnected.
             let _ = tell.send(answer);
-            RT::sleep(held * REST).await;
+            RT::sleep(held * PAUSE_FACTOR).await;
             drop(turn);
         }));
         told.await.map_err(|error| Status::internal(error.to_string()))?
@@ -90,13 +90,13 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
     fn preview_now(
         &self,
         principal: &PrincipalId,
-        plan: Plan,
+        plan: PreviewPlan,
         held: &mut Duration,
     ) -> Result<api::PreviewResponse, Status> {
-        let Plan { submissions, after } = plan;
+        let PreviewPlan { submissions, after } = plan;
         let needed = submissions.iter().map(|submission| roles::needed(&submission.command));
         let needed: Vec<_> = needed.collect();
-        let copied = self.take_now(Viewer::Caller(principal), |centre, scope| {
+        let copied = self.read_current_state(Viewer::Caller(principal), |centre, scope| {
             // Skip the copy if the caller may run none of the commands.
             let roles = centre.roles_of(principal);
             if !needed.iter().any(|needed| roles.any_of(*needed)) {
@@ -117,15 +117,18 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             return Ok(api::PreviewResponse { freshness, answers, ..Default::default() });
         };
         let (begun, commands) = (RT::Instant::now(), submissions.len());
-        let in_time = submissions.into_iter().take_while(|_| begun.elapsed() < WORK_MAX);
+        let in_time = submissions.into_iter().take_while(|_| begun.elapsed() < PREVIEW_TIME_BUDGET);
         let preview = copy.preview(LogTime(freshness.now_ms), in_time);
         if preview.answers.len() < commands {
-            let words =
-                format!("a preview may take {} s: ask for fewer commands", WORK_MAX.as_secs());
+            let words = format!(
+                "a preview may take {} s: ask for fewer commands",
+                PREVIEW_TIME_BUDGET.as_secs()
+            );
             return Err(Status::out_of_range(words));
         }
         let mut preview = preview.after(after);
-        let mut choice = Choice::new(Sight::new(&scope, self.node.state()), self.records.clone());
+        let mut choice =
+            Choice::new(VisibleScope::new(&scope, self.node.state()), self.records.clone());
         preview.events.retain_mut(|event| {
             if !choice.has(event) {
                 return false;
@@ -142,7 +145,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
     }
 }
 
-impl Plan {
+impl PreviewPlan {
     fn of(principal: &PrincipalId, request: api::PreviewRequest) -> Result<Self, Status> {
         let api::PreviewRequest { linearizable: _, commands, reason, after_ms } = request;
         if !(1..=COMMANDS_PER_ENTRY_MAX).contains(&commands.len()) {
@@ -150,8 +153,8 @@ impl Plan {
             return Err(Status::invalid_argument(words));
         }
         let after = Millis(after_ms);
-        if after > AFTER_MAX {
-            let words = format!("a preview goes on for {} ms at most", AFTER_MAX.0);
+        if after > SIMULATED_TIME_MAX {
+            let words = format!("a preview goes on for {} ms at most", SIMULATED_TIME_MAX.0);
             return Err(Status::invalid_argument(words));
         }
         let reason = parse(reason, Label::new)?;
@@ -180,7 +183,7 @@ pub fn preview_to_wire(freshness: api::Freshness, preview: &Preview) -> api::Pre
             FateState::Over(outcome) => wire::fate::State::Outcome(outcome_to_stored(&outcome)),
         }),
         contacts: contacts.len() as u64,
-        first: contacts.into_iter().take(NAMED_MAX).map(ToString::to_string).collect(),
+        first: contacts.into_iter().take(LISTED_CONTACTS_MAX).map(ToString::to_string).collect(),
     };
     let staffing = |Staffing { queue, before, after }| wire::Staffing {
         queue: queue.to_string(),

@@ -12,7 +12,7 @@ use proto::api::v1 as api;
 use tonic::Status;
 
 use super::cluster::agent_counts;
-use super::{ReadsService, Viewer, not_there, parse};
+use super::{ReadsService, Viewer, not_found_status, parse};
 
 impl<RT: AsyncRuntime> ReadsService<RT> {
     pub(super) async fn queues(
@@ -26,7 +26,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             request.linearizable,
             |centre, scope| match queue {
                 Some(id) if centre.queue(&id).is_none() || !scope.has_queue(&id) => {
-                    Err(not_there("queue", id.as_str()))
+                    Err(not_found_status("queue", id.as_str()))
                 }
                 queue => Ok(queue),
             },

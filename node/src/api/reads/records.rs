@@ -14,7 +14,7 @@ use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use tonic::Status;
 
-use super::contacts::live_of;
+use super::contacts::matching_live_contacts;
 use super::customers::Customers;
 use super::paged::{self, Wanted};
 use super::places::Places;
@@ -25,8 +25,8 @@ use super::unreached::Unreached;
 use super::words::{Memory, Remembered};
 use super::{ReadsService, Viewer, page_rows};
 use crate::api::caught_up::knows_erased;
-use crate::api::sight::Sight;
-use crate::api::ways::{PASSED_TOLD_MAX, Ways, note_wrap_up};
+use crate::api::sight::VisibleScope;
+use crate::api::ways::{CHUNK_EVENTS_MAX, HistoryReader, append_late_wrap_up};
 use crate::storage::StorageError;
 use crate::storage::records::{By, Expiry, Forgotten, LoggedRecord, RecordStore, cursor_of};
 
@@ -84,7 +84,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                 Ok((Forgotten::by(centre), targets, to, centre.now(), centre.retention()))
             },
             move |board, scope, (forgotten, targets, to, now, keep)| {
-                let sight = Sight::new(scope, &state);
+                let sight = VisibleScope::new(scope, &state);
                 let mut wanted = wanted;
                 if let Some(customer) = &request.customer {
                     let names = language::numbers::recorded_names(board, customer);
@@ -97,7 +97,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                     number.targets = targets;
                 }
                 let recent = state.recent_records();
-                let ways = Ways::new(&records, recent.iter().map(Arc::as_ref));
+                let ways = HistoryReader::new(&records, recent.iter().map(Arc::as_ref));
                 let mut places =
                     Places::new(&records, &recent, &ways, &filter, is_of_number, &wanted.by);
                 // Late records, later amendments and a customer's earlier contacts also affect the
@@ -125,7 +125,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                 let memory = remembered.map(|it| Memory::new(it, &records, &recent));
                 let is_shown = |record: &ContactRecord| {
                     (request.consultations || record.consult_of.is_none())
-                        && sight.has_record(record)
+                        && sight.is_record_visible(record)
                 };
                 let mut contact_at = |logged: &LoggedRecord| -> Result<_, StorageError> {
                     let Some(own) = places.contact_at(logged)? else { return Ok(None) };
@@ -161,15 +161,15 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                     })
                 };
                 let page = match is_of_number {
-                    true => paged::page_of_number(&records, &recent, wanted, pick),
+                    true => paged::drill_down_page(&records, &recent, wanted, pick),
                     false => paged::page(&records, &recent, wanted, pick),
                 };
                 if let Some(error) = failure {
                     return Err(error);
                 }
                 let (found, mut next) = page?;
-                let later = recent_of(found.iter().map(|(_, record)| record), &recent);
-                let (mut contacts, mut last, mut room) = (Vec::new(), None, PASSED_TOLD_MAX);
+                let later = group_recent_records(found.iter().map(|(_, record)| record), &recent);
+                let (mut contacts, mut last, mut room) = (Vec::new(), None, CHUNK_EVENTS_MAX);
                 for (at, record) in found {
                     let passed = record.passages.as_ref().map_or(0, |passed| passed.moments);
                     // The history does not fit, so start the next page with this contact.
@@ -177,7 +177,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                         next = last;
                         break;
                     }
-                    contacts.push(tell(&records, &later, &ways, record, &mut room)?);
+                    contacts.push(full_record_to_wire(&records, &later, &ways, record, &mut room)?);
                     last = Some(at);
                 }
                 let is_limited = filter.customer.is_some()
@@ -191,8 +191,9 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                             .is_none_or(|names| has_any(&contact.customers(), names))
                         && memory.as_ref().is_none_or(|memory| memory.has_live(contact))
                 };
-                let live = (request.live && is_limited)
-                    .then(|| live_of(board, scope, request.consultations, &ways, is_wanted));
+                let live = (request.live && is_limited).then(|| {
+                    matching_live_contacts(board, scope, request.consultations, &ways, is_wanted)
+                });
                 Ok::<_, StorageError>(api::ListRecordsResponse {
                     freshness: None,
                     contacts,
@@ -211,7 +212,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
 }
 
 /// Groups the recent records of the given contacts by contact id.
-fn recent_of<'a, 'b>(
+fn group_recent_records<'a, 'b>(
     contacts: impl Iterator<Item = &'b ContactRecord>,
     recent: &'a [Arc<LoggedRecord>],
 ) -> BTreeMap<ContactId, Vec<&'a LoggedRecord>> {
@@ -226,10 +227,10 @@ fn recent_of<'a, 'b>(
 }
 
 /// Encodes a record with its full history and its amendments.
-fn tell(
+fn full_record_to_wire(
     records: &RecordStore,
     recent: &BTreeMap<ContactId, Vec<&LoggedRecord>>,
-    ways: &Ways<'_>,
+    ways: &HistoryReader<'_>,
     mut record: ContactRecord,
     room: &mut usize,
 ) -> Result<api::RecordedContact, StorageError> {
@@ -253,7 +254,7 @@ fn tell(
                     // History chunks are returned as part of the history.
                     Amended::Passage(_) => {}
                     Amended::WrappedUp(agent) if is_after => {
-                        note_wrap_up(&mut record, agent, logged.stamp);
+                        append_late_wrap_up(&mut record, agent, logged.stamp);
                     }
                     Amended::WrappedUp(_) => {}
                     _ => amendments.push((logged.stamp, amendment_to_stored(amendment))),
@@ -296,12 +297,18 @@ mod tests {
         for on_disk in 0..=all.len() {
             let (_folder, store) = store_of(&all[..on_disk]);
             let recent: Vec<_> = all[on_disk..].iter().cloned().map(Arc::new).collect();
-            let ways = Ways::new(&store, recent.iter().map(Arc::as_ref));
+            let ways = HistoryReader::new(&store, recent.iter().map(Arc::as_ref));
             let ratings = |at: usize| {
                 let Record::Contact(record) = &all[at].record else { panic!("{:?}", all[at]) };
-                let later = recent_of([&**record].into_iter(), &recent);
-                let mut room = PASSED_TOLD_MAX;
-                let told = tell(&store, &later, &ways, ContactRecord::clone(record), &mut room);
+                let later = group_recent_records([&**record].into_iter(), &recent);
+                let mut room = CHUNK_EVENTS_MAX;
+                let told = full_record_to_wire(
+                    &store,
+                    &later,
+                    &ways,
+                    ContactRecord::clone(record),
+                    &mut room,
+                );
                 let score = |amendment: stored::Amendment| match amendment.what {
                     Some(stored::amendment::What::Csat(score)) => score,
                     other => panic!("{other:?}"),

@@ -15,19 +15,19 @@ use proto::api::v1 as api;
 use tonic::Status;
 
 use super::repeats::RepeatKind;
-use super::report::{quarters, repeats_within};
+use super::report::{expand_to_quarters, repeats_within};
 use super::{malformed, parse};
-use crate::storage::records::{Among, By, Mark};
+use crate::storage::records::{By, Mark, MarkScope};
 
 /// The report figure to drill down into.
 #[derive(Clone, Copy)]
-enum Counted {
+enum DrillDownFigure {
     In(Counter),
     /// A repeat-contact figure and its repeat window.
     Repeats(RepeatKind, Millis),
 }
 
-impl Counted {
+impl DrillDownFigure {
     fn parse(counted_as: i32, repeat_days: Option<u32>) -> Result<Self, Status> {
         use api::CountedAs as As;
         let unknown = || Status::invalid_argument("no report has the number in `counted_as`");
@@ -68,7 +68,7 @@ fn mark_of(counted_as: api::CountedAs) -> Option<Mark> {
     use api::CountedAs as As;
     Some(match counted_as {
         As::Abandoned | As::AbandonedInTarget | As::ShortAbandon => Mark::Ended(Outcome::Abandoned),
-        As::Rejected | As::Lost => Mark::EndedOtherwise,
+        As::Rejected | As::Lost => Mark::OtherOutcome,
         As::Overflowed => Mark::Overflowed,
         As::Callback => Mark::Callback,
         As::Transferred => Mark::Transferred,
@@ -152,15 +152,15 @@ impl Search {
         let outcomes = request.outcomes.iter().copied().map(outcome_from_stored);
         let outcomes = outcomes.collect::<Result<Vec<_>, _>>().map_err(malformed)?;
         let channel = request.channel.map(channel_from_stored).transpose().map_err(malformed)?;
-        let counted = request.counted_as.map(|it| Counted::parse(it, request.repeat_days));
+        let counted = request.counted_as.map(|it| DrillDownFigure::parse(it, request.repeat_days));
         let counted = counted.transpose()?;
-        if request.repeat_days.is_some() && !matches!(counted, Some(Counted::Repeats(..))) {
+        if request.repeat_days.is_some() && !matches!(counted, Some(DrillDownFigure::Repeats(..))) {
             let why = "no other numbers depend on the days within which customers come again";
             return Err(Status::invalid_argument(why));
         }
         let mut time = LogTime(request.from_ms)..LogTime(request.to_ms.unwrap_or(u64::MAX));
         if counted.is_some() {
-            time = quarters(&time);
+            time = expand_to_quarters(&time);
         }
 
         let is_in_vain =
@@ -173,11 +173,11 @@ impl Search {
         let mark = rare.or(channel.map(Mark::Channel));
         let by = match (&customer, &agent, mark, &queue, &site) {
             (Some(customer), ..) => By::Customer(customer.clone()),
-            (_, Some(agent), ..) if is_in_vain => By::OfferedInVain(agent.clone()),
+            (_, Some(agent), ..) if is_in_vain => By::FailedOffer(agent.clone()),
             (_, Some(agent), ..) => By::Agent(agent.clone()),
-            (_, _, Some(mark), Some(queue), _) => By::Marked(mark, Among::Queue(queue.clone())),
-            (_, _, Some(mark), _, Some(site)) => By::Marked(mark, Among::Site(site.clone())),
-            (_, _, Some(mark), ..) => By::Marked(mark, Among::All),
+            (_, _, Some(mark), Some(queue), _) => By::Marked(mark, MarkScope::Queue(queue.clone())),
+            (_, _, Some(mark), _, Some(site)) => By::Marked(mark, MarkScope::Site(site.clone())),
+            (_, _, Some(mark), ..) => By::Marked(mark, MarkScope::All),
             (.., Some(queue), _) => By::Queue(queue.clone()),
             (.., Some(site)) => By::Site(site.clone()),
             _ => By::Time,
@@ -186,16 +186,16 @@ impl Search {
             let targets = BTreeMap::new();
             Number { counter, queue, agent, site, time, targets }
         };
-        let is_of_number = matches!(counted, Some(Counted::In(_)));
+        let is_of_number = matches!(counted, Some(DrillDownFigure::In(_)));
         let repeats = match counted {
-            Some(Counted::Repeats(kind, within)) => Some((kind, within)),
+            Some(DrillDownFigure::Repeats(kind, within)) => Some((kind, within)),
             _ => None,
         };
         if repeats.is_some() && (agent.is_some() || site.is_some()) {
             return Err(Status::invalid_argument("customers come again to queues"));
         }
         let (queue, agent, site, number) = match counted {
-            Some(Counted::In(counter)) => {
+            Some(DrillDownFigure::In(counter)) => {
                 (None, None, None, Some(number(counter, queue, agent, site, time.clone())))
             }
             _ => {
@@ -315,7 +315,7 @@ mod tests {
         let counted = |counted: As| Some(counted.into());
         for (counted_as, mark) in [
             (As::ShortAbandon, Mark::Ended(Outcome::Abandoned)),
-            (As::Lost, Mark::EndedOtherwise),
+            (As::Lost, Mark::OtherOutcome),
             (As::Overflowed, Mark::Overflowed),
             (As::Callback, Mark::Callback),
             (As::Transferred, Mark::Transferred),
@@ -326,21 +326,21 @@ mod tests {
             let counted_as = counted(counted_as);
             assert_eq!(
                 by(api::ListRecordsRequest { counted_as, ..all() }),
-                By::Marked(mark, Among::All)
+                By::Marked(mark, MarkScope::All)
             );
             assert_eq!(
                 by(api::ListRecordsRequest { counted_as, ..of_sales() }),
-                By::Marked(mark, Among::Queue(sales.clone()))
+                By::Marked(mark, MarkScope::Queue(sales.clone()))
             );
             assert_eq!(
                 by(api::ListRecordsRequest { counted_as, ..of_lviv() }),
-                By::Marked(mark, Among::Site(lviv.clone()))
+                By::Marked(mark, MarkScope::Site(lviv.clone()))
             );
         }
         let chat = Mark::Channel(Channel::Chat);
         let (channel, counted_as) = (Some(stored::Channel::Chat.into()), counted(As::Answered));
         let chats = api::ListRecordsRequest { channel, counted_as, ..of_sales() };
-        assert_eq!(by(chats), By::Marked(chat, Among::Queue(sales.clone())));
+        assert_eq!(by(chats), By::Marked(chat, MarkScope::Queue(sales.clone())));
         assert_eq!(by(api::ListRecordsRequest { counted_as, ..of_lviv() }), By::Site(lviv));
         assert_eq!(by(api::ListRecordsRequest { counted_as, ..of_sales() }), By::Queue(sales));
         assert_eq!(by(all()), By::Time);

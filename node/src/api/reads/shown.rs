@@ -1,7 +1,7 @@
 //! Free-text filters for list rows.
 
 use acd::limits::LABEL_BYTES_MAX;
-use language::{Sought, fold};
+use language::{SearchTerm, fold};
 use proto::api::v1::follow_request::Word;
 use tonic::Status;
 
@@ -11,9 +11,9 @@ const WORDS_MAX: usize = 32;
 /// The words of a filter, each with the states and kinds that it can denote. A row must match every
 /// word.
 #[derive(Default)]
-pub(in crate::api) struct Words(Vec<(Sought, Vec<String>)>);
+pub(in crate::api) struct TextFilter(Vec<(SearchTerm, Vec<String>)>);
 
-impl Words {
+impl TextFilter {
     pub(in crate::api) fn parse(words: Vec<Word>) -> Result<Self, Status> {
         let fits =
             |word: &Word| word.text.len() <= LABEL_BYTES_MAX && word.means.len() <= WORDS_MAX;
@@ -23,7 +23,7 @@ impl Words {
             );
             return Err(Status::invalid_argument(why));
         }
-        Ok(Self(words.into_iter().map(|word| (Sought::new(&word.text), word.means)).collect()))
+        Ok(Self(words.into_iter().map(|word| (SearchTerm::new(&word.text), word.means)).collect()))
     }
 
     pub(in crate::api) fn is_empty(&self) -> bool {
@@ -31,7 +31,7 @@ impl Words {
     }
 
     /// Returns whether every word occurs in `texts` or denotes one of `kinds`.
-    pub(in crate::api) fn are_in(&self, texts: &[&str], kinds: &[&str]) -> bool {
+    pub(in crate::api) fn matches_row(&self, texts: &[&str], kinds: &[&str]) -> bool {
         // Words contain no line breaks, so matches cannot span fields.
         let text = fold(&texts.join("\n"));
         let is_kind = |means: &[String]| means.iter().any(|word| kinds.contains(&word.as_str()));
@@ -50,7 +50,8 @@ mod tests {
     #[test]
     fn each_word_must_match_text_or_kind() {
         let (texts, kinds) = (["anna", "Анна Шевченко", "lviv"], ["talking"]);
-        let has = |words: &[Word]| Words::parse(words.to_vec()).unwrap().are_in(&texts, &kinds);
+        let has =
+            |words: &[Word]| TextFilter::parse(words.to_vec()).unwrap().matches_row(&texts, &kinds);
         assert!(has(&[]));
         assert!(has(&[word("Lviv", &[]), word("shev", &[])]));
         assert!(has(&[word("розм", &["talking", "ringing"]), word("anna", &[])]));
@@ -65,7 +66,7 @@ mod tests {
         for wrong in
             [vec![word("a", &[]); WORDS_MAX + 1], vec![word(&long, &[])], vec![word("a", &many)]]
         {
-            assert!(Words::parse(wrong).is_err());
+            assert!(TextFilter::parse(wrong).is_err());
         }
     }
 }

@@ -14,13 +14,13 @@ use proto::stored::v1 as stored;
 use tonic::Status;
 
 use super::paged::{Page, Wanted, page, refused};
-use super::{ReadsService, Viewer, malformed, not_there, page_rows};
+use super::{ReadsService, Viewer, malformed, not_found_status, page_rows};
 use crate::storage::StorageError;
 use crate::storage::records::{By, LoggedRecord, RecordStore};
 
 /// Returns an agent's current state as if it ended at `now`, or `None` if the agent is not logged
 /// in.
-pub(super) fn present_state(agent: &Agent, now: LogTime) -> Option<AgentRecord> {
+pub(super) fn current_state_record(agent: &Agent, now: LogTime) -> Option<AgentRecord> {
     let Stretch { state, site, began, set_by, .. } = agent.stretch.as_deref()?.clone();
     Some(AgentRecord { agent: agent.id().clone(), site, state, began, ended: now, set_by })
 }
@@ -70,9 +70,9 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
                 let found = centre.agent(&agent);
                 // An agent removed from the roster belongs to no team.
                 if !scope.is_everything() && !found.is_some_and(|agent| scope.has_agent(agent)) {
-                    return Err(not_there("agent", agent.as_str()));
+                    return Err(not_found_status("agent", agent.as_str()));
                 }
-                let present = found.and_then(|agent| present_state(agent, centre.now()));
+                let present = found.and_then(|agent| current_state_record(agent, centre.now()));
                 let present = present.filter(|present| present.began < time.end);
                 Ok((found.is_some(), present, agent, time))
             },
@@ -87,7 +87,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let (freshness, (is_there, present, incomplete, page)) = looked.await?;
         let (states, next) = page.map_err(refused)?;
         if !is_there && is_first && states.is_empty() && next.is_none() {
-            return Err(not_there("agent", &request.agent));
+            return Err(not_found_status("agent", &request.agent));
         }
         // The current state may have ended since the view was taken.
         let goes_on = |present: &AgentRecord| {

@@ -21,19 +21,19 @@ use crate::storage::records::{By, LoggedRecord, RecordStore};
 use crate::submit::{Answer, way_in};
 
 /// Retry delay after an audit entry could not be submitted.
-const AGAIN_AFTER: Duration = Duration::from_secs(5);
+const RETRY_DELAY: Duration = Duration::from_secs(5);
 /// Maximum number of individually audited contacts and customers per principal per hour.
 ///
 /// Further reads, such as those of an integration that uses a certificate, are audited as a single
 /// list read.
-const SINGLY_MAX: usize = 200;
+const INDIVIDUAL_AUDITS_MAX: usize = 200;
 
 /// Records a read for the audit log. Must be called before the response is sent.
 ///
 /// `contact` is the contact that was read, or one belonging to the `customer` searched for; it is
 /// `None` for lists and events. API key clients read continuously, so all their reads are audited
 /// as list reads. Ingresses and gateways read on behalf of others and are not audited.
-pub(in crate::api) async fn leave_trace<RT: AsyncRuntime>(
+pub(in crate::api) async fn audit_customer_read<RT: AsyncRuntime>(
     node: &Node<RT>,
     caller: &Caller,
     contact: Option<&str>,
@@ -50,7 +50,7 @@ pub(in crate::api) async fn leave_trace<RT: AsyncRuntime>(
     // Also `None` if the feature level does not support read auditing yet.
     let Some(way) = way else { return Ok(()) };
     let (traces, now_ms) = (node.traces().clone(), node.wall_ms());
-    let is_single = !is_program && traces.count(&caller.principal, now_ms) < SINGLY_MAX;
+    let is_single = !is_program && traces.count(&caller.principal, now_ms) < INDIVIDUAL_AUDITS_MAX;
     let contact = contact.filter(|_| is_single);
     let customer = customer.filter(|_| contact.is_some());
     let what = match (&contact, &customer) {
@@ -76,7 +76,7 @@ pub(super) fn not_recorded(error: StorageError) -> Status {
 }
 
 /// Submits pending read audit entries to the log, starting with those left from before a restart.
-pub async fn hand_over_traces<RT: AsyncRuntime>(node: Node<RT>) {
+pub async fn submit_read_audits<RT: AsyncRuntime>(node: Node<RT>) {
     // Whether an entry may already be in the log, because the node stopped before removing its file
     // or the outcome was unknown.
     let mut is_unsure = true;
@@ -92,13 +92,13 @@ pub async fn hand_over_traces<RT: AsyncRuntime>(node: Node<RT>) {
             }
             Ok(Err(error)) => {
                 tracing::warn!(%error, "who reads what cannot be read from the disk now");
-                RT::sleep(AGAIN_AFTER).await;
+                RT::sleep(RETRY_DELAY).await;
                 continue;
             }
             // The node is shutting down.
             Err(_) => return,
         };
-        let known = if is_unsure { is_in_trail(&node, &read).await } else { Ok(false) };
+        let known = if is_unsure { is_in_audit_log(&node, &read).await } else { Ok(false) };
         let is_told = match known {
             Ok(true) => true,
             Ok(false) => match node.router().call(&read).await {
@@ -115,7 +115,7 @@ pub async fn hand_over_traces<RT: AsyncRuntime>(node: Node<RT>) {
             Err(_) => false,
         };
         if !is_told {
-            RT::sleep(AGAIN_AFTER).await;
+            RT::sleep(RETRY_DELAY).await;
             continue;
         }
         let traces = node.traces().clone();
@@ -123,13 +123,13 @@ pub async fn hand_over_traces<RT: AsyncRuntime>(node: Node<RT>) {
         if let Ok(Err(error)) = removed {
             tracing::warn!(%error, "the audit trail has who has read something, and its file stays");
             is_unsure = true;
-            RT::sleep(AGAIN_AFTER).await;
+            RT::sleep(RETRY_DELAY).await;
         }
     }
 }
 
 /// Returns whether the audit log already contains this entry, to avoid duplicates.
-async fn is_in_trail<RT: AsyncRuntime>(
+async fn is_in_audit_log<RT: AsyncRuntime>(
     node: &Node<RT>,
     read: &Submission,
 ) -> Result<bool, ReadError> {
@@ -138,7 +138,7 @@ async fn is_in_trail<RT: AsyncRuntime>(
     let found = RT::spawn_blocking(move || {
         // Fetch these before reading the disk, so that no record is missed in between.
         let recent = node.state().recent_records();
-        has_trace(node.records(), &recent, &read)
+        has_audit_entry(node.records(), &recent, &read)
     });
     let is_there = found.await.is_ok_and(|found| {
         found.unwrap_or_else(|error| {
@@ -151,7 +151,7 @@ async fn is_in_trail<RT: AsyncRuntime>(
 
 /// Returns whether the entry is among the last 10,000 audit entries. Its millisecond timestamp
 /// identifies it.
-fn has_trace(
+fn has_audit_entry(
     records: &RecordStore,
     recent: &[Arc<LoggedRecord>],
     read: &Submission,
@@ -202,7 +202,7 @@ mod tests {
         for on_disk in [0, 10, 20] {
             let (_folder, records) = store_of(&all[..on_disk]);
             let recent: Vec<_> = all[on_disk..].iter().cloned().map(Arc::new).collect();
-            let has = |read: &Submission| has_trace(&records, &recent, read).unwrap();
+            let has = |read: &Submission| has_audit_entry(&records, &recent, read).unwrap();
             assert!((1..=20).all(|at| has(&read(at))) && !has(&read(21)), "{on_disk}");
             let other = Submission { principal: PrincipalId::new("olena").unwrap(), ..read(1) };
             assert!(!has(&other), "{on_disk}");

@@ -18,22 +18,26 @@ use crate::storage::records::{LoggedRecord, cursor_of};
 
 /// Maximum number of other customers' later contacts examined per phone number. A number with more
 /// is assumed to belong to a company.
-const OTHERS_MAX: usize = 100;
+const OTHER_CONTACTS_MAX: usize = 100;
 
 pub(super) struct Unreached<'a> {
     customers: Customers<'a>,
     /// Provides the number plans.
     board: &'a Board,
     /// Customers with a live contact, keyed by each of their names.
-    present: BTreeMap<String, Vec<Names>>,
+    present: BTreeMap<String, Vec<CustomerIdentifiers>>,
 }
 
 impl<'a> Unreached<'a> {
     pub fn new(customers: Customers<'a>, board: &'a Board) -> Self {
-        let mut present: BTreeMap<String, Vec<Names>> = BTreeMap::new();
+        let mut present: BTreeMap<String, Vec<CustomerIdentifiers>> = BTreeMap::new();
         for contact in board.contacts().filter(|contact| contact.consult_of().is_none()) {
-            let names =
-                Names::new(board, contact.channel, &contact.attributes, contact.customers());
+            let names = CustomerIdentifiers::new(
+                board,
+                contact.channel,
+                &contact.attributes,
+                contact.customers(),
+            );
             for name in names.all() {
                 present.entry(name.clone()).or_default().push(names.clone());
             }
@@ -57,10 +61,10 @@ impl<'a> Unreached<'a> {
     ) -> Result<bool, StorageError> {
         // A customer with a withheld number cannot be called back.
         let Some(customer) = contact.customer() else { return Ok(false) };
-        let mut names = Names::of(self.board, contact);
+        let mut names = CustomerIdentifiers::of(self.board, contact);
         // Placeholders such as `anonymous` are shared by all callers who withhold their number.
         names.numbers.retain(|number| *number == customer || !is_withheld(number));
-        if contact.answered.is_some() || self.are_present(&names) {
+        if contact.answered.is_some() || self.is_customer_present(&names) {
             return Ok(false);
         }
         let at = (logged.index, logged.ordinal);
@@ -71,30 +75,30 @@ impl<'a> Unreached<'a> {
                 if (later.index, later.ordinal) <= at || contact.consult_of.is_some() {
                     return Ok(false);
                 }
-                if !names.are_of(&Names::of(self.board, contact)) {
+                if !names.is_same_customer(&CustomerIdentifiers::of(self.board, contact)) {
                     others += 1;
-                    return Ok(others > OTHERS_MAX);
+                    return Ok(others > OTHER_CONTACTS_MAX);
                 }
                 Ok(contact.answered.is_some() || is_listed(contact)?)
             };
             let later = logged.stamp..LogTime(u64::MAX);
             let has_ended = self.customers.any(name, later, Some(cursor_of(logged)), is_reached)?;
-            if has_ended && others <= OTHERS_MAX {
+            if has_ended && others <= OTHER_CONTACTS_MAX {
                 return Ok(false);
             }
         }
         Ok(true)
     }
 
-    fn are_present(&self, names: &Names) -> bool {
+    fn is_customer_present(&self, names: &CustomerIdentifiers) -> bool {
         let mut there = names.all().filter_map(|name| self.present.get(name)).flatten();
-        there.any(|other| names.are_of(other))
+        there.any(|other| names.is_same_customer(other))
     }
 }
 
 /// The identifiers under which a customer may have been reached.
 #[derive(Clone)]
-struct Names {
+struct CustomerIdentifiers {
     /// Customer ids, each unique to one customer.
     ids: Vec<String>,
     /// The originating number or address, and any callback number. These may be shared by a family
@@ -102,7 +106,7 @@ struct Names {
     numbers: Vec<String>,
 }
 
-impl Names {
+impl CustomerIdentifiers {
     fn of(board: &Board, contact: &ContactRecord) -> Self {
         Self::new(board, contact.channel, &contact.attributes, contact.customers())
     }
@@ -130,7 +134,7 @@ impl Names {
 
     /// Returns whether both belong to the same customer. A shared number suffices only if at least
     /// one side has no id.
-    fn are_of(&self, other: &Self) -> bool {
+    fn is_same_customer(&self, other: &Self) -> bool {
         let has_id_of = |one: &Self, other: &Self| one.all().any(|name| other.ids.contains(name));
         let may_differ = !self.ids.is_empty() && !other.ids.is_empty();
         has_id_of(self, other)
@@ -160,7 +164,7 @@ mod tests {
     use crate::api::reads::places::Places;
     use crate::api::reads::search::Search;
     use crate::api::reads::testing::{board_in, store_of};
-    use crate::api::ways::Ways;
+    use crate::api::ways::HistoryReader;
     use crate::storage::records::tests::contact;
     use crate::storage::records::tests::passages::{declined, passage, passed};
 
@@ -273,7 +277,7 @@ mod tests {
         for on_disk in 0..=all.len() {
             let (_folder, store) = store_of(&all[..on_disk]);
             let recent: Vec<_> = all[on_disk..].iter().cloned().map(Arc::new).collect();
-            let ways = Ways::new(&store, recent.iter().map(Arc::as_ref));
+            let ways = HistoryReader::new(&store, recent.iter().map(Arc::as_ref));
             let mut places = Places::new(&store, &recent, &ways, &filter, false, &by);
             let customers = Customers::new(&store, &recent);
             let unreached = Unreached { customers, board: &board, present: BTreeMap::new() };

@@ -16,7 +16,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         caller: &Caller,
         request: api::ListWebhooksRequest,
     ) -> Result<api::ListWebhooksResponse, Status> {
-        let taken = self.take(Viewer::Unlimited, request.linearizable, |centre, _| {
+        let taken = self.take(Viewer::Unscoped, request.linearizable, |centre, _| {
             // Only gateways themselves get the secrets, not API key clients calling through a
             // gateway.
             let signs = !caller.proof.is_program()

@@ -8,7 +8,7 @@ use acd::ids::ContactId;
 use acd::naming::without_fillers;
 use acd::record::{Amended, ContactRecord, Record};
 use acd::text::{Attributes, Notes};
-use language::{Sought, fold};
+use language::{SearchTerm, fold};
 use proto::api::v1 as api;
 use tonic::Status;
 
@@ -23,7 +23,7 @@ const WHOLE_NUMBER_DIGITS: usize = 7;
 /// The search terms that a contact must match.
 pub(super) struct Remembered {
     /// Words or word fragments.
-    words: Vec<Sought>,
+    words: Vec<SearchTerm>,
     disposition: Option<String>,
 }
 
@@ -36,9 +36,9 @@ impl Remembered {
             return Err(Status::invalid_argument(why));
         }
         let mut words: Vec<String> =
-            text.split_whitespace().map(|word| plain(&fold(word))).collect();
+            text.split_whitespace().map(|word| normalise_for_search(&fold(word))).collect();
         words.chunk_by_mut(|one, next| is_number(one) && is_number(next)).for_each(drop_prefix);
-        let words: Vec<_> = words.iter().map(|word| Sought::new(word)).collect();
+        let words: Vec<_> = words.iter().map(|word| SearchTerm::new(word)).collect();
         let disposition = request.disposition.clone();
         let is_asked = !words.is_empty() || disposition.is_some();
         Ok(is_asked.then_some(Self { words, disposition }))
@@ -46,7 +46,7 @@ impl Remembered {
 }
 
 /// Normalises a text for comparison by removing digit grouping from phone numbers.
-fn plain(text: &str) -> String {
+fn normalise_for_search(text: &str) -> String {
     let digits = without_fillers(text);
     if is_number(&digits) { digits } else { text.to_owned() }
 }
@@ -134,7 +134,7 @@ impl Said {
     fn new(id: &ContactId, attributes: &Attributes, notes: Option<&Notes>) -> Self {
         let attributes = attributes.items(|_| true).map(|(_, value)| value);
         let texts = attributes.chain(notes.map(Notes::as_str)).chain([id.as_str()]);
-        let texts = texts.map(|text| plain(&fold(text))).collect();
+        let texts = texts.map(|text| normalise_for_search(&fold(text))).collect();
         Self { texts, disposition: None }
     }
 
@@ -154,7 +154,7 @@ impl Said {
         }
     }
 
-    fn has(&self, word: &Sought) -> bool {
+    fn has(&self, word: &SearchTerm) -> bool {
         self.texts.iter().any(|text| word.is_in(text))
     }
 }

@@ -21,7 +21,7 @@ use crate::replica::State;
 use crate::storage::records::{By, Forgotten, LoggedRecord, RecordStore};
 
 /// Maximum number of earlier contacts shown in a screen pop.
-const PAST_MAX: usize = 10;
+const PAST_CONTACTS_MAX: usize = 10;
 /// Maximum number of earlier contacts looked up. Those not shown are only counted.
 const COUNTED_MAX: usize = 100;
 
@@ -40,7 +40,7 @@ impl<RT: AsyncRuntime> SeatService<RT> {
             (records, state, forgotten)
         });
         let looked = self.reads.look(
-            Viewer::Unlimited,
+            Viewer::Unscoped,
             false,
             |centre, _| {
                 let contact = centre.contact(&id);
@@ -111,7 +111,7 @@ struct Earlier {
 impl Earlier {
     /// Appends contacts from before the island began, which the island's own records lack.
     fn behind(mut self, before: Self) -> Self {
-        let room = PAST_MAX - self.past.len();
+        let room = PAST_CONTACTS_MAX - self.past.len();
         self.more += before.more + before.past.len().saturating_sub(room);
         self.past.extend(before.past.into_iter().take(room));
         Self { is_whole: before.is_whole, ..self }
@@ -120,7 +120,7 @@ impl Earlier {
 
 fn card(board: &Board, contact: &Contact, of_customer: &Contact, earlier: Earlier) -> api::Card {
     let Contact { channel, transfers, arrived, entered_queue, .. } = contact;
-    let since = waits_since(*channel, *transfers, *arrived, *entered_queue);
+    let since = wait_start(*channel, *transfers, *arrived, *entered_queue);
     // A transferred customer starts a new wait.
     let until = contact.answered.filter(|answered| *answered >= since).unwrap_or(board.now());
     let page = board.queue(of_customer.queue).card.page.as_ref();
@@ -139,7 +139,7 @@ fn card(board: &Board, contact: &Contact, of_customer: &Contact, earlier: Earlie
 }
 
 /// Returns the start of the current wait. Time before a callback or transfer does not count.
-fn waits_since(channel: Channel, transfers: u8, arrived: LogTime, entered: LogTime) -> LogTime {
+fn wait_start(channel: Channel, transfers: u8, arrived: LogTime, entered: LogTime) -> LogTime {
     if transfers > 0 || channel == Channel::Callback { entered } else { arrived }
 }
 
@@ -188,7 +188,7 @@ fn past(
         _ => None,
     };
     // Check for gaps first: records fetched from a peer during the search may be missed.
-    let lacked = records.is_index_lacking();
+    let lacked = records.is_index_incomplete();
     let found = match page(records, &recent, wanted, pick) {
         Ok((found, _)) => found,
         Err(error) => {
@@ -196,15 +196,16 @@ fn past(
             return Earlier::default();
         }
     };
-    let past = found.iter().take(PAST_MAX).map(|record| past_contact(records, state, record));
-    let more = found.len().saturating_sub(PAST_MAX);
+    let past =
+        found.iter().take(PAST_CONTACTS_MAX).map(|record| past_contact(records, state, record));
+    let more = found.len().saturating_sub(PAST_CONTACTS_MAX);
     let past = past.collect();
-    Earlier { past, more, is_whole: !lacked && !records.is_index_lacking() }
+    Earlier { past, more, is_whole: !lacked && !records.is_index_incomplete() }
 }
 
 fn past_contact(records: &RecordStore, state: &State, record: &ContactRecord) -> Past {
     let ContactRecord { channel, transfers, arrived, entered_queue, .. } = record;
-    let since = waits_since(*channel, *transfers, *arrived, *entered_queue);
+    let since = wait_start(*channel, *transfers, *arrived, *entered_queue);
     let stored = contact_record_to_stored(record);
     let mut past = Past {
         arrived_ms: stored.arrived_ms,

@@ -25,18 +25,18 @@ use crate::api::reads::report::AgentsToday;
 
 /// How long the aggregates are cached. Computing them takes about 0.3 s of CPU time with 2,500
 /// agents.
-const GOOD_FOR: Duration = Duration::from_secs(30);
+const CACHE_TTL: Duration = Duration::from_secs(30);
 /// Not-ready reasons that the agent did not choose and that do not count as breaks.
-const NO_BREAKS: [&str; 4] = ["logged-in", "rona", "phone-off", "other-call"];
+const NON_BREAK_REASONS: [&str; 4] = ["logged-in", "rona", "phone-off", "other-call"];
 
 /// Cache of today's agent statistics.
 pub(super) struct Days<I> {
     /// Held by the task that recomputes the aggregates.
     turn: Arc<Semaphore>,
-    kept: Arc<Kept<I>>,
+    kept: Arc<CachedDay<I>>,
 }
 
-struct Kept<I> {
+struct CachedDay<I> {
     /// The expiry time and the cached aggregates.
     sums: Mutex<Option<(I, Arc<Day>)>>,
     opinions: Mutex<Opinions>,
@@ -44,13 +44,13 @@ struct Kept<I> {
 
 impl<I> Default for Days<I> {
     fn default() -> Self {
-        let kept = Kept { sums: Mutex::default(), opinions: Mutex::default() };
+        let kept = CachedDay { sums: Mutex::default(), opinions: Mutex::default() };
         Self { turn: Arc::new(Semaphore::new(1)), kept: Arc::new(kept) }
     }
 }
 
 impl<I: Copy + Ord> Days<I> {
-    fn good_at(&self, now: I) -> Option<Arc<Day>> {
+    fn fresh_at(&self, now: I) -> Option<Arc<Day>> {
         let sums = self.kept.sums.lock().unwrap_or_else(PoisonError::into_inner);
         sums.as_ref().filter(|(until, _)| now < *until).map(|(_, day)| day.clone())
     }
@@ -119,7 +119,8 @@ impl Day {
         opinions: &Opinions,
     ) -> Self {
         let mut day = Self::default();
-        let is_break = |reason: &str| !NO_BREAKS.contains(&reason) && !is_work.contains(reason);
+        let is_break =
+            |reason: &str| !NON_BREAK_REASONS.contains(&reason) && !is_work.contains(reason);
         for agent in board.agents() {
             let Some(row) = rows.remove(agent.id().as_str()) else { continue };
             let breaks = row.not_ready.iter().filter(|(reason, _)| is_break(reason));
@@ -179,14 +180,14 @@ impl<RT: AsyncRuntime> SeatService<RT> {
     }
 
     async fn today(&self) -> Result<Arc<Day>, Status> {
-        if let Some(day) = self.days.good_at(RT::Instant::now()) {
+        if let Some(day) = self.days.fresh_at(RT::Instant::now()) {
             return Ok(day);
         }
         let turn = self.days.turn.clone().acquire_owned().await;
         // The semaphore is never closed.
         let turn = turn.map_err(|error| Status::internal(error.to_string()))?;
         let now = RT::Instant::now();
-        if let Some(day) = self.days.good_at(now) {
+        if let Some(day) = self.days.fresh_at(now) {
             return Ok(day);
         }
         let is_partial = self.reads.incomplete_since().is_some();
@@ -211,7 +212,7 @@ impl<RT: AsyncRuntime> SeatService<RT> {
             let day = Day::add_up(&board, rows, &is_work, &opinions);
             let day = Arc::new(Day { incomplete: incomplete || is_partial, ..day });
             let mut sums = kept.sums.lock().unwrap_or_else(PoisonError::into_inner);
-            *sums = Some((now + GOOD_FOR, day.clone()));
+            *sums = Some((now + CACHE_TTL, day.clone()));
             drop(turn);
             Ok::<_, Status>(day)
         });

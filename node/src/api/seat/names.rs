@@ -14,7 +14,7 @@ impl<RT: AsyncRuntime> SeatService<RT> {
             page_rows(u32::try_from(ids.len()).unwrap_or(u32::MAX))?;
         }
         let looked = self.reads.look(
-            Viewer::Unlimited,
+            Viewer::Unscoped,
             false,
             |_, _| Ok(()),
             move |board, _, ()| api::Names {

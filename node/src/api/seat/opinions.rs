@@ -41,16 +41,19 @@ impl Opinions {
         if !recent.first().is_some_and(is_known) {
             let since = self.last.map_or(day, |(at, _)| at);
             let visited = records.visit(since..LogTime(u64::MAX), |logged| {
-                self.see(logged);
+                self.add_record(logged);
                 ControlFlow::Continue(())
             })?;
             self.lacked_some = !visited.is_whole;
         }
-        recent.iter().filter(|logged| logged.stamp >= day).for_each(|logged| self.see(logged));
+        recent
+            .iter()
+            .filter(|logged| logged.stamp >= day)
+            .for_each(|logged| self.add_record(logged));
         self.find_agents(records, recent)
     }
 
-    fn see(&mut self, logged: &LoggedRecord) {
+    fn add_record(&mut self, logged: &LoggedRecord) {
         let place = (logged.index, logged.ordinal);
         if self.last.is_some_and(|(_, last)| place <= last) {
             return;

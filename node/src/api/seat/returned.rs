@@ -17,7 +17,7 @@ use tonic::Status;
 use super::SeatService;
 use crate::api::lacking::{not_found, unreadable};
 use crate::api::reads::{Viewer, malformed};
-use crate::api::ways::{PASSED_TOLD_MAX, Ways};
+use crate::api::ways::{CHUNK_EVENTS_MAX, HistoryReader};
 use crate::storage::StorageError;
 use crate::storage::records::{Forgotten, LoggedRecord, RecordStore};
 
@@ -30,7 +30,7 @@ impl<RT: AsyncRuntime> SeatService<RT> {
         let id = ContactId::new(&request.contact).map_err(malformed)?;
         let (records, state) = (self.records.clone(), self.reads.node().state().clone());
         let looked = self.reads.look(
-            Viewer::Unlimited,
+            Viewer::Unscoped,
             // Read linearizably: a lagging node may not know of the reassignment or of all
             // erasures, and the web app does not retry after "not found".
             true,
@@ -38,7 +38,7 @@ impl<RT: AsyncRuntime> SeatService<RT> {
             move |board, _, (slot, forgotten, id)| {
                 // Fetch these before reading the disk, so that no record is missed in between.
                 let recent = state.recent_of_contact(&id);
-                let (ways, mut room) = (Ways::new(&records, &recent), PASSED_TOLD_MAX);
+                let (ways, mut room) = (HistoryReader::new(&records, &recent), CHUNK_EVENTS_MAX);
                 let Some(slot) = slot else {
                     let (record, incomplete) = last_record(&records, &recent, &id, &forgotten)?;
                     let Some(mut record) = record else { return Ok((None, incomplete)) };
@@ -73,7 +73,7 @@ fn last_record(
     forgotten: &Forgotten,
 ) -> Result<(Option<Box<ContactRecord>>, bool), StorageError> {
     // Check for gaps first: records fetched from a peer during the search may be missed.
-    let lacked = records.is_index_lacking();
+    let lacked = records.is_index_incomplete();
     let on_disk = records.contact(id)?;
     let all = on_disk.into_iter().chain(recent.iter().cloned());
     let mut of_contact = all.filter_map(|logged| match logged.record {
@@ -81,7 +81,7 @@ fn last_record(
         _ => None,
     });
     let last = of_contact.next_back();
-    Ok((last, lacked || records.is_index_lacking()))
+    Ok((last, lacked || records.is_index_incomplete()))
 }
 
 fn returned(
@@ -91,7 +91,7 @@ fn returned(
     attributes: &Attributes,
     way: &[Moment],
 ) -> Option<api::Returned> {
-    let Given { away, queue, colleague } = given_to_others(agent, way)?;
+    let Reassignment { away, queue, colleague } = find_reassignment(agent, way)?;
     let colleague = colleague.map(|id| board.names_of_agents(&[id.to_string()]).concat());
     Some(api::Returned {
         since_ms: arrived.plus(away).0,
@@ -103,7 +103,7 @@ fn returned(
 }
 
 /// The reassignment of a contact whose agent did not return.
-struct Given<'a> {
+struct Reassignment<'a> {
     /// When the agent went away, relative to the contact's arrival.
     away: Millis,
     queue: &'a QueueId,
@@ -113,7 +113,7 @@ struct Given<'a> {
 
 /// Finds the reassignment in a contact's history. Returns `None` if there was none, or if the agent
 /// has had the contact again since.
-fn given_to_others<'a>(agent: &AgentId, way: &'a [Moment]) -> Option<Given<'a>> {
+fn find_reassignment<'a>(agent: &AgentId, way: &'a [Moment]) -> Option<Reassignment<'a>> {
     let (mut is_theirs, mut away, mut given) = (false, None, None);
     for (at, Moment { after, what }) in way.iter().enumerate() {
         match what {
@@ -126,8 +126,8 @@ fn given_to_others<'a>(agent: &AgentId, way: &'a [Moment]) -> Option<Given<'a>> 
             Happened::Plain(Plain::Adopted) => away = None,
             // A transfer while the agent was present was deliberate and does not count.
             Happened::Transferred(queue) if is_theirs => {
-                let colleague = taken_over(&way[at..]);
-                given = away.map(|away| Given { away, queue, colleague });
+                let colleague = takeover_agent(&way[at..]);
+                given = away.map(|away| Reassignment { away, queue, colleague });
             }
             _ => {}
         }
@@ -138,7 +138,7 @@ fn given_to_others<'a>(agent: &AgentId, way: &'a [Moment]) -> Option<Given<'a>> 
 /// Returns the conference colleague who took over the customer.
 ///
 /// A takeover connects at the instant of the transfer, whereas an ordinary offer is answered later.
-fn taken_over(way: &[Moment]) -> Option<&AgentId> {
+fn takeover_agent(way: &[Moment]) -> Option<&AgentId> {
     let [passed_on, offered, connected, ..] = way else { return None };
     let is_at_once = connected.after == passed_on.after;
     match (&offered.what, &connected.what) {
@@ -176,7 +176,7 @@ mod tests {
             let way = (0..).zip(parts.concat());
             let way: Vec<_> =
                 way.map(|(after, what)| Moment { after: Millis(after), what }).collect();
-            let given = given_to_others(&agent("anna"), &way);
+            let given = find_reassignment(&agent("anna"), &way);
             given.map(|given| (given.away.0, given.queue.to_string()))
         };
         let since = Some((2, "sales".to_owned()));
@@ -200,7 +200,7 @@ mod tests {
                 (answered, plain(Plain::Connected)),
             ];
             let way = way.map(|(after, what)| Moment { after: Millis(after), what });
-            let given = given_to_others(&agent("anna"), &way).expect("she stayed away");
+            let given = find_reassignment(&agent("anna"), &way).expect("she stayed away");
             given.colleague.map(AgentId::to_string)
         };
         assert_eq!(colleague(600).as_deref(), Some("ihor"));

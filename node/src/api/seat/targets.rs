@@ -11,7 +11,7 @@ use proto::api::v1::targets::{Colleague, Queue};
 use tonic::Status;
 
 use super::SeatService;
-use crate::api::reads::{Viewer, wanted_text};
+use crate::api::reads::{Viewer, parse_search_text};
 
 /// Maximum number of queues, and of colleagues, per response. Agents filter by name to find others.
 const ROWS_MAX: usize = 100;
@@ -22,9 +22,9 @@ impl<RT: AsyncRuntime> SeatService<RT> {
         agent: AgentId,
         request: api::ListTargetsRequest,
     ) -> Result<api::Targets, Status> {
-        let text = wanted_text(&request.filter)?;
+        let text = parse_search_text(&request.filter)?;
         let looked = self.reads.look(
-            Viewer::Unlimited,
+            Viewer::Unscoped,
             false,
             |_, _| Ok(()),
             move |board, _, ()| targets(board, &agent, &text),

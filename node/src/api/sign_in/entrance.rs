@@ -20,24 +20,24 @@ use crate::sessions::{Sessions, key_of, new_secret};
 use crate::submit::Answer;
 
 /// Timeout for a quorum to confirm that this node has the current passwords.
-const MAJORITY_WITHIN: Duration = Duration::from_millis(800);
+const QUORUM_TIMEOUT: Duration = Duration::from_millis(800);
 
 /// The final step shared by all sign-in methods.
-pub(super) struct Entrance<RT: AsyncRuntime> {
+pub(super) struct SignInRecorder<RT: AsyncRuntime> {
     pub node: Node<RT>,
     pub sessions: Sessions<RT>,
 }
 
-impl<RT: AsyncRuntime> Clone for Entrance<RT> {
+impl<RT: AsyncRuntime> Clone for SignInRecorder<RT> {
     fn clone(&self) -> Self {
         Self { node: self.node.clone(), sessions: self.sessions.clone() }
     }
 }
 
-impl<RT: AsyncRuntime> Entrance<RT> {
+impl<RT: AsyncRuntime> SignInRecorder<RT> {
     /// Waits until this node has applied all revocations and password changes.
     pub async fn catch_up(&self) -> Result<(), Status> {
-        match RT::timeout(MAJORITY_WITHIN, self.node.catch_up()).await {
+        match RT::timeout(QUORUM_TIMEOUT, self.node.catch_up()).await {
             Ok(Ok(_)) => Ok(()),
             _ => Err(not_done("no majority says now who may sign in; try again")),
         }

@@ -30,9 +30,9 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tonic::metadata::MetadataValue;
 use tonic::{Code, Request, Response, Status, Streaming};
 
-use self::entrance::{Entrance, person};
+use self::entrance::{SignInRecorder, person};
 use self::provider::RelyingParty;
-use self::tries::{Tries, Try};
+use self::tries::{SignInLimiter, Try};
 use super::intake::who;
 use crate::identity::sha256;
 use crate::node::Node;
@@ -41,24 +41,24 @@ use crate::sessions::Sessions;
 use crate::submit::answer_to_wire;
 
 /// Maximum number of concurrent password hashes. Each takes 19 MiB and about 20 ms of CPU time.
-const TURNS: usize = 2;
+const CONCURRENT_HASHES_MAX: usize = 2;
 /// Maximum time to wait for a hashing permit.
-const TURN_WITHIN: Duration = Duration::from_secs(5);
+const HASH_PERMIT_TIMEOUT: Duration = Duration::from_secs(5);
 /// Maximum length of a gateway's browser identifier, in bytes.
-const BROWSER_BYTES_MAX: usize = 64;
+const BROWSER_ID_BYTES_MAX: usize = 64;
 
 pub(super) struct SignInService<RT: AsyncRuntime> {
-    entrance: Entrance<RT>,
+    entrance: SignInRecorder<RT>,
     party: Arc<RelyingParty<RT>>,
-    tries: Arc<Mutex<Tries<RT::Instant>>>,
+    tries: Arc<Mutex<SignInLimiter<RT::Instant>>>,
     turns: Arc<Semaphore>,
 }
 
 impl<RT: AsyncRuntime> SignInService<RT> {
     pub fn new(node: Node<RT>, sessions: Sessions<RT>) -> Self {
-        let entrance = Entrance { node, sessions };
+        let entrance = SignInRecorder { node, sessions };
         let party = Arc::new(RelyingParty::new(entrance.clone()));
-        let turns = Arc::new(Semaphore::new(TURNS));
+        let turns = Arc::new(Semaphore::new(CONCURRENT_HASHES_MAX));
         Self { entrance, party, tries: Arc::default(), turns }
     }
 
@@ -73,7 +73,7 @@ impl<RT: AsyncRuntime> SignInService<RT> {
     }
 
     async fn turn(&self) -> Result<OwnedSemaphorePermit, Status> {
-        match RT::timeout(TURN_WITHIN, self.turns.clone().acquire_owned()).await {
+        match RT::timeout(HASH_PERMIT_TIMEOUT, self.turns.clone().acquire_owned()).await {
             Ok(Ok(turn)) => Ok(turn),
             _ => Err(not_done("too many people sign in at this node just now; try again")),
         }
@@ -110,7 +110,7 @@ impl<RT: AsyncRuntime> SignInService<RT> {
             // Do this here so that a correct password never counts as a failure, even if the
             // gateway has cancelled the call.
             if is_right {
-                lock(&tries).was_right(&asked);
+                lock(&tries).on_success(&asked);
             }
             is_right
         };
@@ -176,7 +176,7 @@ impl<RT: AsyncRuntime> SignIn for SignInService<RT> {
             // User names are case-insensitive.
             name: PrincipalId::new(&principal.trim().to_lowercase()).ok(),
             address: read_address(&address)?,
-            browser: browser.filter(|browser| browser.len() <= BROWSER_BYTES_MAX),
+            browser: browser.filter(|browser| browser.len() <= BROWSER_ID_BYTES_MAX),
         };
         self.check(&tried)?;
         self.entrance.catch_up().await?;
@@ -272,7 +272,7 @@ impl<RT: AsyncRuntime> SignIn for SignInService<RT> {
     }
 }
 
-fn lock<I>(tries: &Mutex<Tries<I>>) -> MutexGuard<'_, Tries<I>> {
+fn lock<I>(tries: &Mutex<SignInLimiter<I>>) -> MutexGuard<'_, SignInLimiter<I>> {
     // Poisoning is harmless: every update leaves the data consistent.
     tries.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -8,7 +8,7 @@ const CHARACTERS_MIN: usize = 12;
 /// Minimum number of distinct characters, which rules out passwords such as `111111111111`.
 const DIFFERENT_MIN: usize = 5;
 /// Minimum length of a name part that is discounted. Shorter parts occur in many ordinary words.
-const NAME_MIN: usize = 3;
+const NAME_PART_MIN: usize = 3;
 pub(super) const BYTES_MAX: usize = 256;
 
 /// Rejects easily guessed passwords. The error is a human-readable message.
@@ -16,7 +16,7 @@ pub(super) fn check(password: &str, person: &api::Person) -> Result<(), String> 
     let mut rest = password.to_lowercase();
     for name in [Some(&person.principal), person.agent_name.as_ref()].into_iter().flatten() {
         for part in name.to_lowercase().split(|c: char| !c.is_alphanumeric()) {
-            if part.chars().count() >= NAME_MIN {
+            if part.chars().count() >= NAME_PART_MIN {
                 rest = rest.replace(part, "");
             }
         }

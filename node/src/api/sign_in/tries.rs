@@ -15,18 +15,18 @@ use openraft_rt::Instant;
 /// Number of failures per name before the first delay.
 const FREE: u32 = 5;
 /// The first delay, which doubles with each further failure.
-const WAIT_MIN: Duration = Duration::from_secs(15);
-const WAIT_MAX: Duration = Duration::from_secs(15 * 60);
+const BACKOFF_MIN: Duration = Duration::from_secs(15);
+const BACKOFF_MAX: Duration = Duration::from_secs(15 * 60);
 /// Time after which a name's failures are forgotten.
-const FORGOTTEN_AFTER: Duration = Duration::from_secs(3_600);
+const FAILURE_TTL: Duration = Duration::from_secs(3_600);
 /// Burst of failures allowed per address. A whole office may share one address at the start of a
 /// shift.
-const OF_ADDRESS: u32 = 100;
+const ADDRESS_BURST_MAX: u32 = 100;
 /// Interval at which an address regains one attempt.
-const ADDRESS_WAIT: Duration = Duration::from_secs(10);
+const ADDRESS_REFILL_INTERVAL: Duration = Duration::from_secs(10);
 /// Maximum number of tracked names, and of addresses. Entries with the fewest failures are evicted
 /// first.
-const KNOWN_MAX: usize = 10_000;
+const TRACKED_ENTRIES_MAX: usize = 10_000;
 
 /// A sign-in attempt, without its secret.
 #[derive(Clone, Debug)]
@@ -50,26 +50,26 @@ impl Try {
     }
 }
 
-struct OfName<I> {
+struct NameFailures<I> {
     wrong: u32,
     /// The end of the current delay.
     until: I,
 }
 
-pub(super) struct Tries<I> {
+pub(super) struct SignInLimiter<I> {
     /// Failures by name. Known browsers have separate entries.
-    names: BTreeMap<(PrincipalId, Option<String>), OfName<I>>,
+    names: BTreeMap<(PrincipalId, Option<String>), NameFailures<I>>,
     /// The time at which each address's failures will all have expired.
     addresses: BTreeMap<IpAddr, I>,
 }
 
-impl<I> Default for Tries<I> {
+impl<I> Default for SignInLimiter<I> {
     fn default() -> Self {
         Self { names: BTreeMap::new(), addresses: BTreeMap::new() }
     }
 }
 
-impl<I: Instant> Tries<I> {
+impl<I: Instant> SignInLimiter<I> {
     /// Checks the limits without counting the attempt. The error is the remaining delay.
     pub fn check(&self, tried: &Try, now: I) -> Result<(), Duration> {
         let of_name = tried.person().and_then(|person| Some(self.names.get(&person)?.until));
@@ -77,7 +77,7 @@ impl<I: Instant> Tries<I> {
         let after = |end: Option<I>, start: I| {
             end.map_or(Duration::ZERO, |end| end.saturating_duration_since(start))
         };
-        let latest = now + ADDRESS_WAIT * (OF_ADDRESS - 1);
+        let latest = now + ADDRESS_REFILL_INTERVAL * (ADDRESS_BURST_MAX - 1);
         let wait = after(of_name, now).max(after(of_address, latest));
         if wait > Duration::ZERO { Err(wait) } else { Ok(()) }
     }
@@ -88,33 +88,33 @@ impl<I: Instant> Tries<I> {
         self.check(tried, now)?;
         if let Some(network) = tried.network() {
             let forgotten = self.addresses.get(&network).map_or(now, |at| now.max(*at));
-            make_room(&mut self.addresses, |at| *at <= now, |at| *at);
-            self.addresses.insert(network, forgotten + ADDRESS_WAIT);
+            evict_if_full(&mut self.addresses, |at| *at <= now, |at| *at);
+            self.addresses.insert(network, forgotten + ADDRESS_REFILL_INTERVAL);
         }
         if let Some(person) = tried.person() {
-            let is_over = |known: &OfName<I>| known.until + FORGOTTEN_AFTER <= now;
+            let is_over = |known: &NameFailures<I>| known.until + FAILURE_TTL <= now;
             let known = self.names.get(&person).filter(|known| !is_over(known));
             let wrong = known.map_or(0, |known| known.wrong) + 1;
-            make_room(&mut self.names, is_over, |known| (known.wrong, known.until));
-            self.names.insert(person, OfName { wrong, until: now + wait_after(wrong) });
+            evict_if_full(&mut self.names, is_over, |known| (known.wrong, known.until));
+            self.names.insert(person, NameFailures { wrong, until: now + backoff_after(wrong) });
         }
         Ok(())
     }
 
     /// Undoes `begin` after a successful attempt.
-    pub fn was_right(&mut self, tried: &Try) {
+    pub fn on_success(&mut self, tried: &Try) {
         if let Some(person) = tried.person() {
             self.names.remove(&person);
         }
         if let Some(forgotten) = tried.network().and_then(|of| self.addresses.get_mut(&of)) {
-            *forgotten -= ADDRESS_WAIT;
+            *forgotten -= ADDRESS_REFILL_INTERVAL;
         }
     }
 }
 
-fn wait_after(wrong: u32) -> Duration {
+fn backoff_after(wrong: u32) -> Duration {
     match wrong.checked_sub(FREE) {
-        Some(more) => (WAIT_MIN * (1 << more.min(10))).min(WAIT_MAX),
+        Some(more) => (BACKOFF_MIN * (1 << more.min(10))).min(BACKOFF_MAX),
         None => Duration::ZERO,
     }
 }
@@ -128,16 +128,16 @@ fn network(address: IpAddr) -> IpAddr {
     }
 }
 
-fn make_room<K: Clone + Ord, V, W: Ord>(
+fn evict_if_full<K: Clone + Ord, V, W: Ord>(
     all: &mut BTreeMap<K, V>,
     is_over: impl Fn(&V) -> bool,
     weight: impl Fn(&V) -> W,
 ) {
-    if all.len() < KNOWN_MAX {
+    if all.len() < TRACKED_ENTRIES_MAX {
         return;
     }
     all.retain(|_, known| !is_over(known));
-    if all.len() >= KNOWN_MAX {
+    if all.len() >= TRACKED_ENTRIES_MAX {
         let least = all.iter().min_by_key(|(_, known)| weight(known)).map(|(key, _)| key.clone());
         least.map(|least| all.remove(&least));
     }
@@ -176,7 +176,7 @@ mod tests {
 
     #[test]
     fn delay_doubles_after_five_failures_up_to_15_minutes() {
-        let (mut tries, mut now) = (Tries::default(), Instant::now());
+        let (mut tries, mut now) = (SignInLimiter::default(), Instant::now());
         for _ in 0..FREE {
             assert_eq!(tries.begin(&of("anna"), now), Ok(()));
         }
@@ -184,7 +184,7 @@ mod tests {
         for _ in 0..8 {
             let wait = tries.begin(&of("anna"), now).unwrap_err();
             assert_eq!(tries.begin(&of("ihor"), now), Ok(()), "somebody else");
-            tries.was_right(&of("ihor"));
+            tries.on_success(&of("ihor"));
             now += wait;
             assert_eq!(tries.begin(&of("anna"), now), Ok(()));
             waits.push(wait.as_secs());
@@ -194,13 +194,15 @@ mod tests {
 
     #[test]
     fn success_or_one_hour_resets_delay() {
-        let (mut tries, now) = (Tries::default(), Instant::now());
-        let fill = |tries: &mut Tries<Instant>, now| while tries.begin(&of("anna"), now).is_ok() {};
+        let (mut tries, now) = (SignInLimiter::default(), Instant::now());
+        let fill = |tries: &mut SignInLimiter<Instant>, now| {
+            while tries.begin(&of("anna"), now).is_ok() {}
+        };
         fill(&mut tries, now);
-        tries.was_right(&of("anna"));
+        tries.on_success(&of("anna"));
         assert_eq!(tries.begin(&of("anna"), now), Ok(()));
         fill(&mut tries, now);
-        let later = now + WAIT_MIN + FORGOTTEN_AFTER;
+        let later = now + BACKOFF_MIN + FAILURE_TTL;
         for _ in 0..FREE {
             assert_eq!(tries.begin(&of("anna"), later), Ok(()));
         }
@@ -208,39 +210,39 @@ mod tests {
 
     #[test]
     fn address_allows_burst_then_throttles() {
-        let (mut tries, now) = (Tries::default(), Instant::now());
+        let (mut tries, now) = (SignInLimiter::default(), Instant::now());
         let mut wrong = 0;
         while tries.begin(&of_nobody(), now).is_ok() {
             wrong += 1;
         }
-        assert_eq!(wrong, OF_ADDRESS);
-        assert_eq!(tries.begin(&of("anna"), now), Err(ADDRESS_WAIT));
+        assert_eq!(wrong, ADDRESS_BURST_MAX);
+        assert_eq!(tries.begin(&of("anna"), now), Err(ADDRESS_REFILL_INTERVAL));
         assert_eq!(tries.begin(&from(other(1), "anna"), now), Ok(()), "from elsewhere");
-        assert_eq!(tries.begin(&of_nobody(), now + ADDRESS_WAIT), Ok(()));
-        assert!(tries.begin(&of_nobody(), now + ADDRESS_WAIT).is_err());
+        assert_eq!(tries.begin(&of_nobody(), now + ADDRESS_REFILL_INTERVAL), Ok(()));
+        assert!(tries.begin(&of_nobody(), now + ADDRESS_REFILL_INTERVAL).is_err());
     }
 
     #[test]
     fn known_browser_cannot_be_locked_out() {
-        let (mut tries, now) = (Tries::default(), Instant::now());
+        let (mut tries, now) = (SignInLimiter::default(), Instant::now());
         while tries.begin(&of("anna"), now).is_ok() {}
         while tries.begin(&of_nobody(), now).is_ok() {}
         let hers = Try { browser: Some("a".to_owned()), ..of("anna") };
         for _ in 0..FREE {
             assert_eq!(tries.begin(&hers, now), Ok(()));
         }
-        assert_eq!(tries.begin(&hers, now), Err(WAIT_MIN), "nor does it let everybody guess");
-        tries.was_right(&hers);
+        assert_eq!(tries.begin(&hers, now), Err(BACKOFF_MIN), "nor does it let everybody guess");
+        tries.on_success(&hers);
         assert_eq!(tries.begin(&hers, now), Ok(()));
         assert!(tries.begin(&of("anna"), now).is_err());
     }
 
     #[test]
     fn successes_do_not_count_against_address() {
-        let (mut tries, now) = (Tries::default(), Instant::now());
-        for _ in 0..2 * OF_ADDRESS {
+        let (mut tries, now) = (SignInLimiter::default(), Instant::now());
+        for _ in 0..2 * ADDRESS_BURST_MAX {
             assert_eq!(tries.begin(&of("anna"), now), Ok(()));
-            tries.was_right(&of("anna"));
+            tries.on_success(&of("anna"));
         }
     }
 
@@ -254,13 +256,16 @@ mod tests {
 
     #[test]
     fn table_is_bounded_and_keeps_most_attacked_names() {
-        let (mut tries, now) = (Tries::default(), Instant::now());
+        let (mut tries, now) = (SignInLimiter::default(), Instant::now());
         while tries.begin(&of("anna"), now).is_ok() {}
-        for number in 0..=KNOWN_MAX {
+        for number in 0..=TRACKED_ENTRIES_MAX {
             let someone = from(other(number), &format!("x{number}"));
             assert_eq!(tries.begin(&someone, now), Ok(()));
         }
-        assert_eq!((tries.names.len(), tries.addresses.len()), (KNOWN_MAX, KNOWN_MAX));
+        assert_eq!(
+            (tries.names.len(), tries.addresses.len()),
+            (TRACKED_ENTRIES_MAX, TRACKED_ENTRIES_MAX)
+        );
         assert!(tries.begin(&of("anna"), now).is_err());
     }
 }

@@ -10,16 +10,16 @@ use acd::text::Label;
 use openraft_rt::{AsyncRuntime, Instant as _};
 
 use super::rules::Wanted;
-use crate::leader::duties::Duties;
+use crate::leader::duties::LeaderTasks;
 use crate::peers::ADDRESS_BYTES_MAX;
 use crate::raft::{Member, NodeId};
 
 /// How long a condition must persist to raise an alarm. A relocated node is rediscovered within
 /// seconds, and a snapshot transfer can slow a link for about this long.
-const LASTS: Duration = Duration::from_secs(30);
+const ALARM_DELAY: Duration = Duration::from_secs(30);
 
 /// A node's addresses and reachability.
-struct Place {
+struct NodeReachability {
     node: NodeId,
     /// The address at which peers dial the node.
     at: String,
@@ -37,7 +37,7 @@ fn short(address: &str) -> String {
 }
 
 /// Returns the alarms for the given nodes.
-fn wanted(places: &[Place]) -> BTreeMap<AlarmId, Wanted> {
+fn wanted(places: &[NodeReachability]) -> BTreeMap<AlarmId, Wanted> {
     let mut all = BTreeMap::new();
     let mut want = |critical, kind: &str, node: &NodeId, text: String| {
         // The id and text consist of names and numbers, so they are always valid.
@@ -45,7 +45,7 @@ fn wanted(places: &[Place]) -> BTreeMap<AlarmId, Wanted> {
             all.insert(id, Wanted { text, critical });
         }
     };
-    for Place { node, at, says, is_unreached, is_far } in places {
+    for NodeReachability { node, at, says, is_unreached, is_far } in places {
         match says {
             Some(says) if says != at => {
                 let text = alarm::node_elsewhere(node, at, says);
@@ -63,7 +63,7 @@ fn wanted(places: &[Place]) -> BTreeMap<AlarmId, Wanted> {
     all
 }
 
-impl<RT: AsyncRuntime> Duties<RT> {
+impl<RT: AsyncRuntime> LeaderTasks<RT> {
     /// Returns the alarms for persistent address and latency problems.
     ///
     /// `since` tracks when this leader first saw each problem. Alarms in `standing` are already
@@ -75,7 +75,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
     ) -> BTreeMap<AlarmId, Wanted> {
         let (copies, unreached) = (self.directory.copies(), self.neighbours.unreached(self.node));
         let readings = self.neighbours.readings();
-        let place = |(node, member): (NodeId, Member)| Place {
+        let place = |(node, member): (NodeId, Member)| NodeReachability {
             node,
             at: short(&member.address),
             says: match node == self.node {
@@ -91,7 +91,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
         all.retain(|id, _| {
             let since = *since.entry(id.clone()).or_insert(now);
             let is_told = standing.iter().any(|alarm| alarm.id == *id);
-            is_told || now.saturating_duration_since(since) >= LASTS
+            is_told || now.saturating_duration_since(since) >= ALARM_DELAY
         });
         all
     }
@@ -104,7 +104,7 @@ mod tests {
     #[test]
     fn misaddressed_unreachable_and_distant_nodes_raise_alarms() {
         let (long, other) = ("x".repeat(ADDRESS_BYTES_MAX), "y".repeat(ADDRESS_BYTES_MAX));
-        let place = |node, says: Option<&String>, is_unreached| Place {
+        let place = |node, says: Option<&String>, is_unreached| NodeReachability {
             node,
             at: long.clone(),
             says: says.cloned(),

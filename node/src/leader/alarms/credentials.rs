@@ -11,10 +11,10 @@ use openraft_rt::AsyncRuntime;
 
 use super::rules::Wanted;
 use crate::identity::{CredentialKind, Expiry, expiries, utc_date};
-use crate::leader::duties::Duties;
+use crate::leader::duties::LeaderTasks;
 
 /// The remaining validity at which an essential credential's alarm becomes critical.
-pub(super) const CRITICAL_WITHIN: Millis = Millis::days(7);
+pub(super) const CRITICAL_THRESHOLD: Millis = Millis::days(7);
 /// The warning period for the CA certificate, whose replacement affects every node and client.
 const CA_WARNING: Millis = Millis::days(180);
 /// The most alarms for other than essential credentials. A roster issued on one day must not displace all other alarms.
@@ -29,7 +29,7 @@ enum Remedy {
     InstallCaKey,
 }
 
-impl<RT: AsyncRuntime> Duties<RT> {
+impl<RT: AsyncRuntime> LeaderTasks<RT> {
     /// Returns the credential alarms that should be active.
     pub(super) fn credential_alarms(&self, active: &[Alarm]) -> BTreeMap<AlarmId, Wanted> {
         let has_ca_key = self.key_kept.is_so()
@@ -47,7 +47,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
             Some(holder) if holder.good_since().is_none() => Remedy::InstallCaKey,
             _ => Remedy::Offline,
         };
-        let mut alarms = wanted(&due, now, active, remedy);
+        let mut alarms = alarms_for_expiries(&due, now, active, remedy);
         // A restarted leader has no reports yet. That is no evidence of a renewal.
         let is_unreported = |alarm: &&Alarm| {
             let name = alarm.id.as_str().strip_prefix("https-certificate-expires:");
@@ -65,7 +65,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
 }
 
 /// Turns expiries into alarms. Beyond the limit, alarms that are already active keep their place.
-fn wanted(
+fn alarms_for_expiries(
     due: &[Expiry],
     now: LogTime,
     active: &[Alarm],
@@ -81,7 +81,7 @@ fn wanted(
     let has_more = others.len() > ALARMS_MAX;
     others.truncate(ALARMS_MAX);
     let alarms = essential.into_iter().chain(others).filter_map(|(id, expiry)| {
-        let critical = expiry.is_essential && expiry.expires < now.plus(CRITICAL_WITHIN);
+        let critical = expiry.is_essential && expiry.expires < now.plus(CRITICAL_THRESHOLD);
         Some((id, Wanted { text: describe(expiry, now, &remedy)?, critical }))
     });
     let mut alarms: BTreeMap<_, _> = alarms.collect();
@@ -147,7 +147,8 @@ mod tests {
     }
 
     fn only_alarm(expiry: Expiry, remedy: Remedy) -> (String, bool) {
-        let (_, alarm) = wanted(&[expiry], NOW, &[], |_| remedy).pop_first().expect("an alarm");
+        let (_, alarm) =
+            alarms_for_expiries(&[expiry], NOW, &[], |_| remedy).pop_first().expect("an alarm");
         (alarm.text.as_str().to_owned(), alarm.critical)
     }
 
@@ -180,7 +181,7 @@ mod tests {
             (0..500).map(|n| certificate(&format!("a{n}"), 20_001, false)).collect();
         due.push(certificate("pbx", 20_020, true));
         let active = standing(&some([("certificate-expires:a499".to_owned(), false)]));
-        let alarms = wanted(&due, NOW, &active, |_| Remedy::Online);
+        let alarms = alarms_for_expiries(&due, NOW, &active, |_| Remedy::Online);
         assert_eq!(alarms.len(), ALARMS_MAX + 2);
         for id in ["certificate-expires:pbx", "certificate-expires:a499", "credentials-expire:more"]
         {

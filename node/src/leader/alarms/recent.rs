@@ -13,18 +13,18 @@ use acd::time::{LogTime, Millis};
 use super::rules::QueueFacts;
 
 /// Length of the sliding window.
-const LATELY: Millis = Millis::minutes(5);
+const WINDOW: Millis = Millis::minutes(5);
 /// Interval between samples, of which the window holds ten.
-const NOTED_EVERY: Millis = Millis::seconds(30);
+const SAMPLE_INTERVAL: Millis = Millis::seconds(30);
 
 /// Counts of contacts whose wait has ended.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Served {
+pub(super) struct ServiceCounts {
     pub(super) in_target: u32,
     pub(super) all: u32,
 }
 
-impl Served {
+impl ServiceCounts {
     pub(super) fn of(counters: &QueueCounters) -> Self {
         Self { in_target: counters.answered_in_target, all: counters.served() }
     }
@@ -41,13 +41,13 @@ impl Served {
 
 /// Samples of the daily counters, oldest first.
 #[derive(Default)]
-pub(super) struct Recent(VecDeque<(LogTime, BTreeMap<QueueId, Served>)>);
+pub(super) struct Recent(VecDeque<(LogTime, BTreeMap<QueueId, ServiceCounts>)>);
 
 impl Recent {
     /// Sets each queue's `recent` counts and takes a new sample if one is due.
     pub(super) fn tell(&mut self, now: LogTime, queues: &mut [QueueFacts]) {
         let Self(notes) = self;
-        while notes.get(1).is_some_and(|(at, _)| now.since(*at) >= LATELY) {
+        while notes.get(1).is_some_and(|(at, _)| now.since(*at) >= WINDOW) {
             notes.pop_front();
         }
         if let Some((_, then)) = notes.front() {
@@ -56,7 +56,7 @@ impl Recent {
                 queue.recent = then.map(|then| queue.today.since(*then)).unwrap_or_default();
             }
         }
-        if notes.back().is_none_or(|(at, _)| now.since(*at) >= NOTED_EVERY) {
+        if notes.back().is_none_or(|(at, _)| now.since(*at) >= SAMPLE_INTERVAL) {
             let today = queues.iter().map(|queue| (queue.id.clone(), queue.today));
             notes.push_back((now, today.collect()));
         }
@@ -73,7 +73,7 @@ mod tests {
         let mut recent = Recent::default();
         let mut told = |minute: u64, in_target, all| {
             let mut queue = queue_facts();
-            queue.today = Served { in_target, all };
+            queue.today = ServiceCounts { in_target, all };
             let mut queues = [queue];
             recent.tell(LogTime(0).plus(Millis::minutes(minute)), &mut queues);
             (queues[0].recent.in_target, queues[0].recent.all)

@@ -13,31 +13,31 @@ use acd::text::Label;
 use acd::time::{LogTime, Millis};
 use acd::webhook::Webhook;
 
-use super::credentials::CRITICAL_WITHIN;
-use super::recent::Served;
+use super::credentials::CRITICAL_THRESHOLD;
+use super::recent::ServiceCounts;
 use crate::peers::{CLOCK_ERROR_MAX_MS, Vitals};
 use crate::raft::NodeId;
-use crate::seams::Room;
+use crate::seams::DiskSpace;
 
 /// Time after which a node counts as unreachable: three missed polls.
-const NODE_SILENT: Duration = Duration::from_secs(3);
+const NODE_UNREACHABLE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Time without any stream after which a connector raises an alarm. A restart takes only seconds.
-const CONNECTOR_GONE: Duration = Duration::from_secs(60);
+const CONNECTOR_DOWN_TIMEOUT: Duration = Duration::from_secs(60);
 /// Alarm kind for a disconnected connector.
 const CONNECTOR_ALARM: &str = "connector-gone";
 /// Alarm kind for a queue that misses its service level target.
 pub(super) const BEHIND_ALARM: &str = "queue-behind";
 /// How long before its expiry a calendar or the list of reporting days raises an alarm.
-pub(super) const CALENDAR_ENDS_WITHIN: Millis = Millis::days(14);
+pub(super) const CALENDAR_EXPIRY_WARNING: Millis = Millis::days(14);
 /// Multiple of the queue's target answer time at which a wait raises an alarm, subject to
-/// [`WAITED_MIN`].
-const TARGETS_WAITED: u64 = 10;
+/// [`ALARM_WAIT_MIN`].
+const WAIT_TARGET_MULTIPLE: u64 = 10;
 /// Minimum wait that raises an alarm, however short the target.
-const WAITED_MIN: Millis = Millis::minutes(2);
+const ALARM_WAIT_MIN: Millis = Millis::minutes(2);
 /// Minimum number of recent contacts needed to conclude that a queue has recovered.
-const MENDED_MIN: u32 = 10;
+const RECOVERY_CONTACTS_MIN: u32 = 10;
 /// Age of a webhook's backlog that raises an alarm, allowing for receiver restarts and upgrades.
-const WEBHOOK_WAITED_MAX: Millis = Millis::hours(1);
+const WEBHOOK_BACKLOG_AGE_MAX: Millis = Millis::hours(1);
 
 #[derive(Clone, Debug)]
 pub(super) struct SiteFacts {
@@ -89,11 +89,11 @@ pub(super) struct QueueFacts {
     pub(super) id: QueueId,
     pub(super) target: ServiceTarget,
     /// Counts for the current interval, plus the previous one if the sample is too small.
-    pub(super) now: Served,
+    pub(super) now: ServiceCounts,
     /// Counts since the start of the day.
-    pub(super) today: Served,
+    pub(super) today: ServiceCounts,
     /// Counts for the last few minutes. Zero if this node has only just become leader.
-    pub(super) recent: Served,
+    pub(super) recent: ServiceCounts,
     pub(super) longest_wait: Option<Millis>,
     /// Whether there are waiting contacts that no on-duty agent can take now or soon.
     pub(super) is_unserved: bool,
@@ -109,11 +109,11 @@ impl QueueFacts {
     /// matters because a flapping alarm would lose its operators' notes.
     fn is_behind(&self) -> bool {
         let target = u64::from(self.target.percent);
-        let reaches = |Served { in_target, all }, percent: u64| {
+        let reaches = |ServiceCounts { in_target, all }, percent: u64| {
             u64::from(in_target) * 100 >= percent * u64::from(all)
         };
         let enough = if self.is_told { target.midpoint(100) } else { target };
-        let is_mended = self.recent.all >= MENDED_MIN && reaches(self.recent, enough);
+        let is_mended = self.recent.all >= RECOVERY_CONTACTS_MIN && reaches(self.recent, enough);
         self.now.all >= JUDGED_MIN && !reaches(self.now, target) && !is_mended
     }
 }
@@ -209,11 +209,13 @@ pub(super) fn wanted(facts: &Facts) -> BTreeMap<AlarmId, Wanted> {
     if let Some(site) = &facts.island {
         want(true, "island", site, alarm::island(site));
     }
-    let is_heard = |node: &&NodeFacts| node.silent < NODE_SILENT;
+    let is_heard = |node: &&NodeFacts| node.silent < NODE_UNREACHABLE_TIMEOUT;
     let heard: BTreeSet<_> = facts.nodes.iter().filter(is_heard).map(|node| &node.site).collect();
     for known in &facts.nodes {
         let NodeFacts { node, site, clock_is_off, vitals, .. } = known;
-        if vitals.disk.is_some_and(|Room { free, size }| free < size / 100 * DISK_FREE_PERCENT_MIN)
+        if vitals
+            .disk
+            .is_some_and(|DiskSpace { free, size }| free < size / 100 * DISK_FREE_PERCENT_MIN)
         {
             let text = alarm::disk_full(node, site, 100 - DISK_FREE_PERCENT_MIN);
             want(true, "disk-full", node, text);
@@ -224,7 +226,7 @@ pub(super) fn wanted(facts: &Facts) -> BTreeMap<AlarmId, Wanted> {
                 Millis::ZERO => alarm::node_certificate_expired(node, site),
                 _ => alarm::certificate_ends(node, site),
             };
-            want(left < CRITICAL_WITHIN, "certificate-ends", node, text);
+            want(left < CRITICAL_THRESHOLD, "certificate-ends", node, text);
         }
         // A wholly unreachable site has its own alarm.
         if !is_heard(&known) && heard.contains(site) {
@@ -238,7 +240,7 @@ pub(super) fn wanted(facts: &Facts) -> BTreeMap<AlarmId, Wanted> {
         // A lost site has its own alarm.
         let is_lost =
             facts.sites.iter().any(|known| known.id == *site && known.state == SiteState::Lost);
-        if (*is_told || *gone >= CONNECTOR_GONE) && !is_lost {
+        if (*is_told || *gone >= CONNECTOR_DOWN_TIMEOUT) && !is_lost {
             want(true, CONNECTOR_ALARM, id, alarm::connector_gone(id, site));
         }
     }
@@ -264,7 +266,7 @@ pub(super) fn wanted(facts: &Facts) -> BTreeMap<AlarmId, Wanted> {
         }
     }
     for WebhookFacts { id, waited, missed } in &facts.webhooks {
-        if *waited > WEBHOOK_WAITED_MAX {
+        if *waited > WEBHOOK_BACKLOG_AGE_MAX {
             want(false, "webhook-behind", id, alarm::webhook_behind(id));
         }
         if *missed {
@@ -281,7 +283,7 @@ pub(super) fn wanted(facts: &Facts) -> BTreeMap<AlarmId, Wanted> {
             let seconds = within.0.div_ceil(1_000);
             want(false, BEHIND_ALARM, id, alarm::queue_behind(id, percent, seconds));
         }
-        let most = Millis(within.0.saturating_mul(TARGETS_WAITED)).max(WAITED_MIN);
+        let most = Millis(within.0.saturating_mul(WAIT_TARGET_MULTIPLE)).max(ALARM_WAIT_MIN);
         if longest_wait.is_some_and(|wait| wait > most) {
             let seconds = most.0.div_ceil(1_000);
             want(false, "queue-waiting", id, alarm::queue_waiting(id, seconds));
@@ -297,9 +299,9 @@ pub(super) fn queue_facts() -> QueueFacts {
     QueueFacts {
         id: QueueId::new("billing").unwrap(),
         target: ServiceTarget { percent: 80, within, short_abandon: Millis::ZERO },
-        now: Served { in_target: 16, all: 20 },
-        today: Served::default(),
-        recent: Served::default(),
+        now: ServiceCounts { in_target: 16, all: 20 },
+        today: ServiceCounts::default(),
+        recent: ServiceCounts::default(),
         longest_wait: Some(Millis::seconds(200)),
         is_unserved: false,
         is_told: false,
@@ -346,12 +348,12 @@ mod tests {
             sites: cities.map(site_facts).into(),
             island: None,
             nodes: (1..).zip(cities).map(node_facts).collect(),
-            connectors: vec![connector(CONNECTOR_GONE / 2, &[])],
+            connectors: vec![connector(CONNECTOR_DOWN_TIMEOUT / 2, &[])],
             queues: vec![queue_facts()],
             calendars: Vec::new(),
             days_end: false,
             outdated: Vec::new(),
-            webhooks: vec![webhook(WEBHOOK_WAITED_MAX, false)],
+            webhooks: vec![webhook(WEBHOOK_BACKLOG_AGE_MAX, false)],
             now_ms: 0,
         }
     }
@@ -406,7 +408,7 @@ mod tests {
 
     #[test]
     fn node_alarm_requires_rest_of_site_reachable() {
-        let silent = |facts: &mut Facts| facts.nodes[1].silent = NODE_SILENT;
+        let silent = |facts: &mut Facts| facts.nodes[1].silent = NODE_UNREACHABLE_TIMEOUT;
         assert_eq!(wrong(silent), [""; 0], "the whole site is");
         let with_another = |facts: &mut Facts| {
             silent(facts);
@@ -424,7 +426,8 @@ mod tests {
 
     #[test]
     fn disconnected_connector_raises_alarm_until_it_returns() {
-        let gone = |facts: &mut Facts| facts.connectors = vec![connector(CONNECTOR_GONE, &[])];
+        let gone =
+            |facts: &mut Facts| facts.connectors = vec![connector(CONNECTOR_DOWN_TIMEOUT, &[])];
         assert_eq!(wrong(gone), ["connector-gone:pbx-lviv"]);
         // A new leader has only just noticed the disconnection.
         let standing = standing(&some([("connector-gone:pbx-lviv".to_owned(), true)]));
@@ -450,14 +453,14 @@ mod tests {
     #[test]
     fn queue_below_service_target_raises_alarm() {
         let behind =
-            |all, in_target| wrong(|facts| facts.queues[0].now = Served { in_target, all });
+            |all, in_target| wrong(|facts| facts.queues[0].now = ServiceCounts { in_target, all });
         assert_eq!(behind(20, 15), ["queue-behind:billing"]);
         assert_eq!(behind(19, 0), [""; 0], "too few to tell");
         let lately = |is_told, all, in_target| {
             wrong(|facts| {
                 let queue = &mut facts.queues[0];
-                queue.now = Served { in_target: 100, all: 200 };
-                (queue.recent, queue.is_told) = (Served { in_target, all }, is_told);
+                queue.now = ServiceCounts { in_target: 100, all: 200 };
+                (queue.recent, queue.is_told) = (ServiceCounts { in_target, all }, is_told);
             })
         };
         assert_eq!(lately(true, 30, 26), ["queue-behind:billing"], "it may go either way");
@@ -530,7 +533,7 @@ mod tests {
         let id = WebhookId::new(&long).unwrap();
         facts.webhooks.push(WebhookFacts { id, ..webhook(Millis::days(1), true) });
         let (id, site) = (PrincipalId::new(&long).unwrap(), SiteId::new(&long).unwrap());
-        facts.connectors.push(ConnectorFacts::new(id, site, CONNECTOR_GONE, &[]));
+        facts.connectors.push(ConnectorFacts::new(id, site, CONNECTOR_DOWN_TIMEOUT, &[]));
         assert_eq!(wanted(&facts).len(), 15);
     }
 }

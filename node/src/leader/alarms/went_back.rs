@@ -7,7 +7,7 @@ use acd::ids::AlarmId;
 use acd::text::Label;
 
 use super::rules::{NodeFacts, Wanted};
-use crate::peers::WentBack;
+use crate::peers::RollbackState;
 use crate::raft::NodeId;
 
 /// Returns the alarms for the given nodes. `copies` holds both addresses of each cloned data
@@ -18,7 +18,7 @@ pub(super) fn wanted(
 ) -> BTreeMap<AlarmId, Wanted> {
     let went_back = nodes.iter().filter_map(|known| {
         let NodeFacts { node, site, .. } = known;
-        let lacks = known.vitals.went_back? == WentBack::Lacks;
+        let lacks = known.vitals.went_back? == RollbackState::MissingEntries;
         let text = match lacks {
             true => alarm::disk_went_back(node, site),
             false => alarm::disk_caught_up(node, site),
@@ -54,7 +54,11 @@ mod tests {
             clock_is_off: false,
             vitals: Vitals { went_back, ..Vitals::default() },
         };
-        let facts = [(1, None), (2, Some(WentBack::Lacks)), (u64::MAX, Some(WentBack::CaughtUp))];
+        let facts = [
+            (1, None),
+            (2, Some(RollbackState::MissingEntries)),
+            (u64::MAX, Some(RollbackState::CaughtUp)),
+        ];
         let address = "x".repeat(60);
         let copies = BTreeMap::from([(3, [address.clone(), address])]);
         let wanted = wanted(&facts.map(node), &copies);

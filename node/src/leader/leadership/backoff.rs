@@ -13,11 +13,11 @@ use crate::raft::NodeId;
 /// limits how often leadership moves.
 pub const PAUSE: Duration = Duration::from_secs(60);
 /// Maximum backoff for a node that keeps losing leadership quickly. The backoff doubles each time.
-pub const PAUSE_MAX: Duration = Duration::from_secs(3_600);
+pub const BACKOFF_MAX: Duration = Duration::from_secs(3_600);
 /// Time in office after which losing leadership no longer counts as quick.
-pub const STEADY: Duration = Duration::from_secs(300);
+pub const STABLE_TENURE: Duration = Duration::from_secs(300);
 /// The pause between two attempts to leave a site that is being drained, or to route around a partial partition.
-const LEAVE_AGAIN_AFTER: Duration = Duration::from_secs(10);
+const URGENT_RETRY_DELAY: Duration = Duration::from_secs(10);
 
 /// The leader history seen by this node. Times are durations since a fixed earlier instant.
 #[derive(Debug, Default)]
@@ -25,13 +25,13 @@ pub struct Backoff {
     /// The current leader and when it took office.
     leads: Option<(NodeId, Duration)>,
     /// Former leaders, and nodes to which a transfer failed.
-    past: BTreeMap<NodeId, Past>,
+    past: BTreeMap<NodeId, LeaderHistory>,
     /// The time of the last transfer attempt.
     tried: Option<Duration>,
 }
 
 #[derive(Clone, Copy, Debug)]
-struct Past {
+struct LeaderHistory {
     ended: Duration,
     /// Number of consecutive quick losses of leadership.
     soon: u32,
@@ -43,7 +43,9 @@ impl Backoff {
         let Some(leader) = leader else { return };
         match self.leads {
             Some((same, _)) if same == leader => return,
-            Some((before, since)) => self.ended(now, before, now.saturating_sub(since) < STEADY),
+            Some((before, since)) => {
+                self.ended(now, before, now.saturating_sub(since) < STABLE_TENURE)
+            }
             None => {}
         }
         self.leads = Some((leader, now));
@@ -60,13 +62,13 @@ impl Backoff {
     fn ended(&mut self, now: Duration, node: NodeId, soon: bool) {
         let before = self.past.get(&node).map_or(0, |past| past.soon);
         let soon = if soon { before.saturating_add(1) } else { 0 };
-        self.past.insert(node, Past { ended: now, soon });
+        self.past.insert(node, LeaderHistory { ended: now, soon });
     }
 
     /// Returns whether the leader may transfer now in order to reach a lost site. Only a recent
     /// attempt delays this, because callers are waiting.
     pub fn allows_urgent(&self, now: Duration) -> bool {
-        self.tried.is_none_or(|tried| now.saturating_sub(tried) >= LEAVE_AGAIN_AFTER)
+        self.tried.is_none_or(|tried| now.saturating_sub(tried) >= URGENT_RETRY_DELAY)
     }
 
     /// Returns whether leader `own` may transfer leadership to `to` now.
@@ -76,10 +78,10 @@ impl Backoff {
     pub fn allows(&self, now: Duration, own: NodeId, to: NodeId, leaves: bool) -> bool {
         let since = |moment: Duration| now.saturating_sub(moment);
         let rests = self.past.get(&to).is_some_and(|past| {
-            let pause = PAUSE.saturating_mul(1 << past.soon.min(16)).min(PAUSE_MAX);
+            let pause = PAUSE.saturating_mul(1 << past.soon.min(16)).min(BACKOFF_MAX);
             past.soon > 0 && since(past.ended) < pause
         });
-        let again_after = if leaves { LEAVE_AGAIN_AFTER } else { PAUSE };
+        let again_after = if leaves { URGENT_RETRY_DELAY } else { PAUSE };
         let was_tried = self.tried.is_some_and(|tried| since(tried) < again_after);
         let leads_long =
             self.leads.is_some_and(|(node, began)| node == own && since(began) >= PAUSE);
@@ -152,7 +154,7 @@ mod tests {
 
     #[test]
     fn long_tenure_resets_backoff() {
-        let long = STEADY.as_secs();
+        let long = STABLE_TENURE.as_secs();
         let backoff = seen(&[(60, 2), (80, 1), (300, 2), (300 + long, 1)]);
         assert_eq!(first(&backoff, 300 + long, false), 300 + long + MINUTE);
     }

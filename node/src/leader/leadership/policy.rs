@@ -57,8 +57,8 @@ pub struct PolicyInput<'a> {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Obstacle {
-    NoVote,
+pub enum LeadershipObstacle {
+    NotVoter,
     /// The node has not responded recently.
     Silent,
     /// The node's clock is wrong or unknown.
@@ -71,10 +71,10 @@ pub enum Obstacle {
     Leaving,
 }
 
-impl Obstacle {
+impl LeadershipObstacle {
     fn words(&self, node: NodeId) -> String {
         match self {
-            Self::NoVote => format!("node {node} has no vote"),
+            Self::NotVoter => format!("node {node} has no vote"),
             Self::Silent => format!("node {node} does not answer"),
             Self::Clock => format!("the clock of node {node} is wrong, or not known"),
             Self::Behind(entries) => format!("node {node} is {entries} entries behind"),
@@ -90,18 +90,18 @@ impl Obstacle {
 pub enum Stays {
     Membership,
     /// A transfer is in progress.
-    Moving,
+    TransferInProgress,
     /// The only requested node is not eligible.
-    Node(NodeId, Obstacle),
+    Node(NodeId, LeadershipObstacle),
     /// None of the requested nodes is eligible, for the listed reasons. Empty if no node matches.
-    Nobody(Vec<(NodeId, Obstacle)>),
+    Nobody(Vec<(NodeId, LeadershipObstacle)>),
 }
 
 impl fmt::Display for Stays {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Membership => f.write_str("the membership is being changed"),
-            Self::Moving => f.write_str("the lead moves already"),
+            Self::TransferInProgress => f.write_str("the lead moves already"),
             Self::Node(node, obstacle) => f.write_str(&obstacle.words(*node)),
             Self::Nobody(nodes) if nodes.is_empty() => {
                 f.write_str("no other node has a vote there")
@@ -204,7 +204,7 @@ impl PolicyInput<'_> {
         }
         let gained = |node: NodeId| self.links.sites_gained_by(node, self.centre);
         let candidates = self.voters.keys().copied().filter(|node| {
-            matches!(self.obstacle(*node), None | Some(Obstacle::Site(..)))
+            matches!(self.obstacle(*node), None | Some(LeadershipObstacle::Site(..)))
                 && gained(*node) > 0
                 && self.links.sites_lost_by(*node, self.centre) == 0
         });
@@ -237,23 +237,24 @@ impl PolicyInput<'_> {
     }
 
     /// Returns why a node is ineligible, or `None` if it is eligible.
-    fn obstacle(&self, node: NodeId) -> Option<Obstacle> {
-        let Some(voter) = self.voters.get(&node) else { return Some(Obstacle::NoVote) };
-        let Some(site) = self.site_of(node) else { return Some(Obstacle::NoSite) };
+    fn obstacle(&self, node: NodeId) -> Option<LeadershipObstacle> {
+        let Some(voter) = self.voters.get(&node) else { return Some(LeadershipObstacle::NotVoter) };
+        let Some(site) = self.site_of(node) else { return Some(LeadershipObstacle::NoSite) };
         if self.is_leaving(node) {
-            return Some(Obstacle::Leaving);
+            return Some(LeadershipObstacle::Leaving);
         }
         if !voter.answers {
-            return Some(Obstacle::Silent);
+            return Some(LeadershipObstacle::Silent);
         }
         if !voter.clock_is_right {
-            return Some(Obstacle::Clock);
+            return Some(LeadershipObstacle::Clock);
         }
         if voter.behind > CAUGHT_UP_WITHIN {
-            return Some(Obstacle::Behind(voter.behind));
+            return Some(LeadershipObstacle::Behind(voter.behind));
         }
         let state = if site.silent { SiteState::Suspect } else { site.state };
-        (state != SiteState::Active).then(|| Obstacle::Site(site.id().clone(), state.word()))
+        (state != SiteState::Active)
+            .then(|| LeadershipObstacle::Site(site.id().clone(), state.word()))
     }
 
     /// Ranks an eligible node by fewest sites lost, then priority, then log length, then lowest id.

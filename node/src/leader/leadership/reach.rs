@@ -9,7 +9,7 @@ use std::time::Duration;
 use acd::Centre;
 use acd::ids::SiteId;
 
-use crate::peers::{Line, LinesFrom};
+use crate::peers::{Line, NodeLinks};
 use crate::raft::NodeId;
 
 /// Maximum age of a peer's report that counts as evidence of a working link: two rounds of probes.
@@ -22,9 +22,9 @@ const STABLE_FOR: Duration = Duration::from_secs(3);
 #[derive(Clone, Debug, Default)]
 pub struct Links {
     /// The leader's links.
-    pub own: LinesFrom,
+    pub own: NodeLinks,
     /// Each peer's links, with the age of its report.
-    pub peers: BTreeMap<NodeId, (LinesFrom, Duration)>,
+    pub peers: BTreeMap<NodeId, (NodeLinks, Duration)>,
 }
 
 impl Links {
@@ -52,7 +52,7 @@ impl Links {
 }
 
 /// Returns the undrained sites to which all of these links are down. A node has no link to itself, so it reaches its own site.
-fn unreachable_from<'a>(links: &LinesFrom, centre: &'a Centre) -> BTreeSet<&'a SiteId> {
+fn unreachable_from<'a>(links: &NodeLinks, centre: &'a Centre) -> BTreeSet<&'a SiteId> {
     let is_down = |node: NodeId| links.get(&node) == Some(&Line::Broken);
     let is_unreachable = |site: &&SiteId| {
         centre.site(site).is_some_and(|site| site.drain.is_none())

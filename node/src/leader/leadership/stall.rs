@@ -25,10 +25,10 @@ use crate::raft::NodeId;
 
 /// Time without a durable write after which the disk counts as stalled. This is 50 times the
 /// `QuorumcallDiskSlow` alert threshold, so a merely slow disk does not cause a transfer.
-const STALLED_AFTER: Duration = Duration::from_secs(5);
+const STALL_TIMEOUT: Duration = Duration::from_secs(5);
 /// Maximum time counted between two checks. A longer gap means that the whole process stalled,
 /// which says nothing about the disk.
-const BETWEEN_LOOKS_MAX: Duration = Duration::from_secs(1);
+const CHECK_GAP_MAX: Duration = Duration::from_secs(1);
 
 /// The end of a leader's log.
 #[derive(Clone, Copy, Debug)]
@@ -50,17 +50,17 @@ struct StallDetector {
 impl StallDetector {
     /// Returns whether the disk has stalled. `now` is relative to a fixed instant, and `log` is
     /// `None` while this node is not the leader.
-    fn has_stalled(&mut self, now: Duration, log: Option<LogEnd>) -> bool {
+    fn detect_stall(&mut self, now: Duration, log: Option<LogEnd>) -> bool {
         let before = replace(&mut self.before, log.map(|log| (now, log.durable)));
         self.stalled = match (before, log) {
             (Some((then, durable)), Some(log))
                 if log.durable == durable && log.durable < log.last =>
             {
-                self.stalled + now.saturating_sub(then).min(BETWEEN_LOOKS_MAX)
+                self.stalled + now.saturating_sub(then).min(CHECK_GAP_MAX)
             }
             _ => Duration::ZERO,
         };
-        self.stalled >= STALLED_AFTER
+        self.stalled >= STALL_TIMEOUT
     }
 }
 
@@ -77,12 +77,12 @@ impl DiskWatch {
     /// Transfers leadership if the disk has stalled and the other voters form a quorum. Returns
     /// whether the disk has stalled.
     pub async fn look<RT: AsyncRuntime>(&mut self, lead: &Leadership<RT>, now: Duration) -> bool {
-        let is_stalled = self.detector.has_stalled(now, lead.log_end());
+        let is_stalled = self.detector.detect_stall(now, lead.log_end());
         if is_stalled != self.is_stalled {
             (self.is_stalled, self.has_left) = (is_stalled, false);
             match is_stalled {
                 true => tracing::warn!(
-                    seconds = STALLED_AFTER.as_secs(),
+                    seconds = STALL_TIMEOUT.as_secs(),
                     "the disk of this leader does not answer: another node is to lead, if the other \
                      voters are a majority"
                 ),
@@ -139,16 +139,16 @@ mod tests {
     /// ten minutes.
     fn stalls(log: impl Fn(Duration) -> Option<LogEnd>) -> Option<Duration> {
         let mut detector = StallDetector::default();
-        (0..2_400).map(|beat| BEAT * beat).find(|now| detector.has_stalled(*now, log(*now)))
+        (0..2_400).map(|beat| BEAT * beat).find(|now| detector.detect_stall(*now, log(*now)))
     }
 
     #[test]
     fn disk_without_progress_for_seconds_is_stalled() {
-        assert_eq!(stalls(|_| log(9, 7)), Some(STALLED_AFTER));
+        assert_eq!(stalls(|_| log(9, 7)), Some(STALL_TIMEOUT));
         let more_and_more = |now: Duration| log(8 + now.as_secs(), 7);
-        assert_eq!(stalls(more_and_more), Some(STALLED_AFTER));
+        assert_eq!(stalls(more_and_more), Some(STALL_TIMEOUT));
         let after_a_minute = |now: Duration| log(7 + now.as_secs() / 60, 7);
-        assert_eq!(stalls(after_a_minute), Some(Duration::from_secs(60) + STALLED_AFTER - BEAT));
+        assert_eq!(stalls(after_a_minute), Some(Duration::from_secs(60) + STALL_TIMEOUT - BEAT));
     }
 
     #[test]
@@ -163,7 +163,7 @@ mod tests {
     fn process_pause_is_not_a_disk_stall() {
         let mut detector = StallDetector::default();
         for second in [0, 1, 600, 601] {
-            assert!(!detector.has_stalled(Duration::from_secs(second), log(9, 7)));
+            assert!(!detector.detect_stall(Duration::from_secs(second), log(9, 7)));
         }
     }
 }

@@ -9,9 +9,9 @@ use super::backoff::Backoff;
 use super::policy::{Move, Why};
 use super::reach::Debounce;
 use super::stall::DiskWatch;
-use crate::leader::duties::Duties;
+use crate::leader::duties::LeaderTasks;
 
-impl<RT: AsyncRuntime> Duties<RT> {
+impl<RT: AsyncRuntime> LeaderTasks<RT> {
     /// Transfers leadership when due. Followers also record the leader history, since any of them
     /// may lead next.
     pub(in crate::leader) async fn place_leader(self: Arc<Self>) {
@@ -29,7 +29,7 @@ impl<RT: AsyncRuntime> Duties<RT> {
             }
             let seen = self.lead.look(|sight| {
                 if sight.has_unreachable_site() {
-                    self.lead.neighbours.watch_lines();
+                    self.lead.neighbours.watch_links();
                 }
                 (sight.better_connected(), sight.next(&backoff, since_start()), sight.stuck())
             });

@@ -26,7 +26,7 @@ use super::hand_over::hand_over;
 use super::policy::{PolicyInput, Stays, VoterHealth};
 use super::reach::Links;
 use crate::leader::quorum::answers;
-use crate::peers::{Directory, Neighbours, Peers};
+use crate::peers::{Directory, PeerProbes, Peers};
 use crate::raft::NodeId;
 use crate::replica::{Raft, State};
 use crate::rpc::RpcError;
@@ -69,7 +69,7 @@ pub struct Leadership<RT: AsyncRuntime> {
     pub router: CommandRouter<RT>,
     pub directory: Directory,
     pub peers: Peers<RT>,
-    pub neighbours: Neighbours,
+    pub neighbours: PeerProbes,
     /// Time without a response after which a node counts as unresponsive.
     pub suspect: Duration,
     /// The leader's lease: how long followers wait before starting an election.
@@ -103,7 +103,7 @@ impl<RT: AsyncRuntime> Leadership<RT> {
     /// has only just been elected.
     pub(in crate::leader) fn look<T>(&self, look: impl FnOnce(&PolicyInput<'_>) -> T) -> Option<T> {
         let answers = answers(&self.raft)?;
-        let fit = self.neighbours.with_right_clocks();
+        let fit = self.neighbours.accurate_readings();
         let (voters, is_settled) = {
             let metrics = self.raft.metrics();
             let metrics = metrics.borrow_watched();
@@ -124,7 +124,7 @@ impl<RT: AsyncRuntime> Leadership<RT> {
             let is_committed = metrics.committed_membership_config == metrics.membership_config;
             (voters, is_committed && !is_joint)
         };
-        let links = Links { own: self.neighbours.lines(), peers: self.neighbours.lines_of_peers() };
+        let links = Links { own: self.neighbours.lines(), peers: self.neighbours.peer_links() };
         let view = self.state.view();
         // Entries of earlier terms are known to be applied once an entry of this term is.
         if *view.applied()?.committed_leader_id() != answers.leader {
@@ -149,7 +149,7 @@ impl<RT: AsyncRuntime> Leadership<RT> {
         // A new leader has no responses yet, but has polled its peers' clocks.
         self.look(|sight| sight.successor()).flatten().or_else(|| {
             let voters: Vec<_> = self.raft.voter_ids().collect();
-            self.neighbours.furthest(&voters)
+            self.neighbours.most_up_to_date(&voters)
         })
     }
 
@@ -164,8 +164,8 @@ impl<RT: AsyncRuntime> Leadership<RT> {
     pub async fn transfer(&self, wish: Submission) -> Transferred {
         let transferred = RT::timeout(COMMAND_DEADLINE, async {
             match self.raft.as_leader() {
-                Ok(_) => self.transfer_here(wish).await,
-                Err(elsewhere) => self.ask_leader(elsewhere.leader_id, &wish).await,
+                Ok(_) => self.transfer_as_leader(wish).await,
+                Err(elsewhere) => self.forward_to_leader(elsewhere.leader_id, &wish).await,
             }
         });
         let too_late = |_| Answer::unknown("no answer in time").into();
@@ -174,12 +174,12 @@ impl<RT: AsyncRuntime> Leadership<RT> {
         // one.
         if let Some(leader) = transferred.leader {
             // Leadership may have moved again, which the next request will discover.
-            let _ = self.known_leader(|known| known == leader).await;
+            let _ = self.wait_for_leader(|known| known == leader).await;
         }
         transferred
     }
 
-    async fn ask_leader(&self, leader: Option<NodeId>, wish: &Submission) -> Transferred {
+    async fn forward_to_leader(&self, leader: Option<NodeId>, wish: &Submission) -> Transferred {
         let member = leader.and_then(|leader| Some((leader, self.directory.get(leader)?)));
         let Some((leader, member)) = member else {
             return Answer::unavailable("no leader is known just now", leader).into();
@@ -204,9 +204,10 @@ impl<RT: AsyncRuntime> Leadership<RT> {
     ///
     /// The outcome is written to the audit log before the transfer. The command carries any
     /// rejection reason, which only the leader knows.
-    pub async fn transfer_here(&self, wish: Submission) -> Transferred {
+    pub async fn transfer_as_leader(&self, wish: Submission) -> Transferred {
         let Command::Cluster(ClusterCommand::TransferLeader { to, .. }) = &wish.command else {
-            return Answer::refused_here("malformed", "this is no wish for another leader").into();
+            return Answer::rejected_locally("malformed", "this is no wish for another leader")
+                .into();
         };
         let to = to.clone();
         let moving = self.moving.try_lock();
@@ -216,10 +217,10 @@ impl<RT: AsyncRuntime> Leadership<RT> {
                 let words = "this node does not lead, or has just begun to; try again in a moment";
                 return Answer::unavailable(words, leader).into();
             }
-            (Some(_), Err(_)) => Err(Stays::Moving),
+            (Some(_), Err(_)) => Err(Stays::TransferInProgress),
             (Some(chosen), Ok(_)) => chosen,
         };
-        let answer = self.router.call_here(&note(wish, chosen.as_ref().err())).await;
+        let answer = self.router.call_local(&audit_command(wish, chosen.as_ref().err())).await;
         let index = match answer {
             Answer::Committed { index, .. } => index,
             refused => return refused.into(),
@@ -234,7 +235,7 @@ impl<RT: AsyncRuntime> Leadership<RT> {
         self.hand_over(successor, 2 * self.silence).await;
         // This node may have been re-elected.
         let is_new = |leader| leader != self.node || term() != before;
-        match self.known_leader(is_new).await {
+        match self.wait_for_leader(is_new).await {
             Some(leader) => Transferred { answer, leader: Some(leader) },
             None => Answer::unknown(
                 "the lead was given away, and nobody is known to have it yet: look who leads",
@@ -244,7 +245,10 @@ impl<RT: AsyncRuntime> Leadership<RT> {
     }
 
     /// Waits up to the duration of an election for a leader that satisfies `will_do`.
-    async fn known_leader(&self, will_do: impl Fn(NodeId) -> bool + Send + Sync) -> Option<NodeId> {
+    async fn wait_for_leader(
+        &self,
+        will_do: impl Fn(NodeId) -> bool + Send + Sync,
+    ) -> Option<NodeId> {
         let mut metrics = self.raft.server_metrics();
         let known = async {
             loop {
@@ -263,7 +267,7 @@ impl<RT: AsyncRuntime> Leadership<RT> {
 
 /// Builds the command that audits a request. Rejections are transient, so they omit the request id
 /// and a retry is evaluated afresh.
-fn note(wish: Submission, stays: Option<&Stays>) -> Submission {
+fn audit_command(wish: Submission, stays: Option<&Stays>) -> Submission {
     let Command::Cluster(ClusterCommand::TransferLeader { to, .. }) = wish.command else {
         return wish;
     };

@@ -107,7 +107,7 @@ pub enum Step {
     /// Add a node as a learner.
     Add(NodeId, Member),
     /// Transfer leadership to one of these nodes, because this leader is about to lose its vote.
-    HandOver(BTreeSet<NodeId>),
+    TransferLeadership(BTreeSet<NodeId>),
     /// Make these nodes the voters.
     Vote(BTreeSet<NodeId>),
     /// Change a member's address.
@@ -145,7 +145,8 @@ pub fn next(sight: &PlanInput) -> Option<Step> {
     // The same applies to contact records, which new members take hours to fetch.
     let lacking = |node: &NodeId| sight.lacking.get(node).map(Vec::as_slice).unwrap_or_default();
     let keepers = sight.members.iter().filter(|node| stays(node) && is_there(node));
-    let not_kept = keepers.fold(vec![0..=u64::MAX], |rest, node| common(&rest, lacking(node)));
+    let not_kept =
+        keepers.fold(vec![0..=u64::MAX], |rest, node| intersect_ranges(&rest, lacking(node)));
     let has_last_records = |node: &NodeId| {
         let lacks = |range: &RangeInclusive<u64>| {
             lacking(node).iter().any(|gap| gap.start() <= range.start() && range.end() <= gap.end())
@@ -170,7 +171,7 @@ pub fn next(sight: &PlanInput) -> Option<Step> {
 ///
 /// Changes are tried round-robin, starting after `last`, the node whose change failed most
 /// recently.
-pub fn next_move(
+pub fn next_address_change(
     wishes: &BTreeMap<NodeId, Wish>,
     members: &BTreeMap<NodeId, Member>,
     last: Option<NodeId>,
@@ -194,7 +195,7 @@ pub fn is_replaced(node: NodeId, wish: &Wish, members: &BTreeMap<NodeId, Member>
 }
 
 /// Returns the intersection of two lists of ranges.
-fn common(
+fn intersect_ranges(
     some: &[RangeInclusive<u64>],
     others: &[RangeInclusive<u64>],
 ) -> Vec<RangeInclusive<u64>> {
@@ -280,7 +281,7 @@ fn voters(sight: &PlanInput) -> Option<Step> {
     let heirs = to.intersection(&sight.voters).filter(|node| sight.ready.contains(node));
     let heirs: BTreeSet<NodeId> = heirs.copied().collect();
     Some(match heirs.is_empty() {
-        false => Step::HandOver(heirs),
+        false => Step::TransferLeadership(heirs),
         // Promote the successors first.
         true => Step::Vote(to.into_iter().chain([sight.own]).collect()),
     })
@@ -332,7 +333,7 @@ mod tests {
     }
 
     fn hand_over(heirs: &[NodeId]) -> Option<Step> {
-        Some(Step::HandOver(heirs.iter().copied().collect()))
+        Some(Step::TransferLeadership(heirs.iter().copied().collect()))
     }
 
     const THREE: [&str; 3] = ["kyiv", "lviv", "dnipro"];
@@ -365,11 +366,11 @@ mod tests {
         let mut wishes = sight(&THREE, 3).wishes;
         let members: BTreeMap<_, _> =
             (1..).zip(THREE).map(|(node, site)| (node, member(node, site))).collect();
-        assert_eq!(next_move(&wishes, &members, None), None);
+        assert_eq!(next_address_change(&wishes, &members, None), None);
         for node in [1, 3] {
             wishes.get_mut(&node).unwrap().moved_to = Some("there:1".to_owned());
         }
-        let moved = |last| match next_move(&wishes, &members, last) {
+        let moved = |last| match next_address_change(&wishes, &members, last) {
             Some(Step::Move(node, Member { address, incarnation, .. })) => {
                 assert_eq!((&*address, incarnation), ("there:1", node.into()));
                 Some(node)
@@ -379,7 +380,7 @@ mod tests {
         assert_eq!([None, Some(1), Some(3)].map(moved), [1, 3, 1].map(Some));
         wishes.get_mut(&1).unwrap().leaving = true;
         wishes.get_mut(&3).unwrap().moved_to = Some(members[&3].address.clone());
-        assert_eq!(next_move(&wishes, &members, None), None, "it is there");
+        assert_eq!(next_address_change(&wishes, &members, None), None, "it is there");
     }
 
     #[test]

@@ -26,7 +26,7 @@ const EVENTS_FIELD: u8 = 3;
 
 /// A block header: its log range and the checksum of its bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct BlockHead {
+pub struct BlockHeader {
     pub from: u64,
     pub to: u64,
     /// Timestamp of the oldest entry. Both this and `newest` are 0 in an empty block.
@@ -36,7 +36,7 @@ pub struct BlockHead {
     pub(super) checksum: u64,
 }
 
-impl BlockHead {
+impl BlockHeader {
     pub fn to_stored(self) -> v1::EventBlockHead {
         v1::EventBlockHead {
             from: self.from,
@@ -48,7 +48,7 @@ impl BlockHead {
         }
     }
 
-    pub fn of_stored(stored: &v1::EventBlockHead) -> Self {
+    pub fn decode_stored(stored: &v1::EventBlockHead) -> Self {
         Self {
             from: stored.from,
             to: stored.to,
@@ -63,18 +63,18 @@ impl BlockHead {
 /// The events of a log range. Entries without events take no space.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Block {
-    pub(super) head: BlockHead,
+    pub(super) head: BlockHeader,
     pub(super) bytes: Bytes,
 }
 
 impl Block {
     /// Creates a block from a header and its bytes. Returns `None` if they do not match.
-    pub fn checked(head: BlockHead, bytes: Bytes) -> Option<Self> {
+    pub fn checked(head: BlockHeader, bytes: Bytes) -> Option<Self> {
         let is_whole = bytes.len() == head.length as usize && xxh3_64(&bytes) == head.checksum;
         (is_whole && head.from <= head.to).then_some(Self { head, bytes })
     }
 
-    pub fn head(&self) -> BlockHead {
+    pub fn head(&self) -> BlockHeader {
         self.head
     }
 
@@ -189,10 +189,10 @@ impl Writer {
     }
 
     /// Returns the header for the block, ending at log index `to`.
-    pub fn head(&self, to: u64) -> BlockHead {
+    pub fn head(&self, to: u64) -> BlockHeader {
         let Self { from, oldest, newest, ref bytes } = *self;
         let (length, checksum) = (bytes.len() as u32, xxh3_64(bytes));
-        BlockHead { from, to, oldest: oldest.unwrap_or_default(), newest, length, checksum }
+        BlockHeader { from, to, oldest: oldest.unwrap_or_default(), newest, length, checksum }
     }
 
     fn finish(self, to: u64) -> Block {

@@ -12,28 +12,28 @@ use std::sync::Arc;
 use prost::Message;
 use proto::stored::v1;
 
-use super::block::{Block, BlockHead};
+use super::block::{Block, BlockHeader};
 use crate::seams::Disk;
 use crate::storage::StorageError;
 use crate::storage::forgotten::FORGOTTEN_FILE;
 use crate::storage::framed::{
-    Format, TEMPORARY, path, remove_temporary, write_unsynced, write_whole,
+    Format, TEMPORARY, path, remove_temporary, write_atomically, write_unsynced,
 };
 
 /// The events subdirectory of the data directory.
-pub const EVENT_FOLDER: &str = "events";
+pub const EVENT_DIR: &str = "events";
 const SUFFIX: &str = ".events";
 
-const FORMAT: Format<Vec<BlockHead>> = Format {
+const FORMAT: Format<Vec<BlockHeader>> = Format {
     magic: *b"QC-EVTS\n",
     readers: &[(1, read_1)],
     damaged: |file, what| StorageError::SegmentDamaged { file, what },
 };
 
-fn read_1(message: &[u8]) -> Result<Vec<BlockHead>, String> {
+fn read_1(message: &[u8]) -> Result<Vec<BlockHeader>, String> {
     let stored = v1::EventFileHead::decode(message).map_err(|_| "it has no proper head")?;
-    let blocks: Vec<_> = stored.blocks.iter().map(BlockHead::of_stored).collect();
-    let follow = |pair: &[BlockHead]| pair[0].to.checked_add(1) == Some(pair[1].from);
+    let blocks: Vec<_> = stored.blocks.iter().map(BlockHeader::decode_stored).collect();
+    let follow = |pair: &[BlockHeader]| pair[0].to.checked_add(1) == Some(pair[1].from);
     let is_proper = !blocks.is_empty()
         && blocks.iter().all(|block| block.from <= block.to)
         && blocks.windows(2).all(follow);
@@ -42,7 +42,7 @@ fn read_1(message: &[u8]) -> Result<Vec<BlockHead>, String> {
 
 /// When an event file must become durable.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Durable {
+pub(super) enum SyncPolicy {
     Now,
     /// By the next snapshot. Until then, the log can reproduce the events.
     Later,
@@ -54,14 +54,14 @@ pub(super) struct EventFile {
     pub(super) from: u64,
     pub(super) to: u64,
     /// Block headers with their file offsets.
-    pub(super) blocks: Vec<(BlockHead, u64)>,
+    pub(super) blocks: Vec<(BlockHeader, u64)>,
     pub(super) bytes: u64,
 }
 
 impl EventFile {
-    pub(super) fn new(blocks: Vec<BlockHead>, mut at: u64) -> Option<Self> {
+    pub(super) fn new(blocks: Vec<BlockHeader>, mut at: u64) -> Option<Self> {
         let (from, to) = (blocks.first()?.from, blocks.last()?.to);
-        let place = |block: BlockHead| {
+        let place = |block: BlockHeader| {
             let begins = at;
             at += u64::from(block.length);
             (block, begins)
@@ -81,7 +81,7 @@ impl EventFile {
 
     /// Opens a file and reads its block headers.
     pub(super) fn open(disk: &dyn Disk, name: &str) -> Result<Self, StorageError> {
-        let full = path(EVENT_FOLDER, name);
+        let full = path(EVENT_DIR, name);
         let file = disk.open(&full).map_err(StorageError::io("open", &full))?;
         let (blocks, at) = FORMAT.read(&*file, &full)?;
         let length = file.length().map_err(StorageError::io("read", &full))?;
@@ -101,10 +101,10 @@ impl EventFile {
     pub(super) fn write(
         disk: &dyn Disk,
         blocks: &[Block],
-        durable: Durable,
+        durable: SyncPolicy,
     ) -> Result<Self, StorageError> {
         let heads: Vec<_> = blocks.iter().map(Block::head).collect();
-        let head = head_of(&heads);
+        let head = encode_header(&heads);
         let written = Self::new(heads, head.len() as u64);
         let written = written.unwrap_or_else(|| unreachable!("a file has at least one block"));
         let (temporary, name) = temporary_name(written.from, written.to);
@@ -113,23 +113,23 @@ impl EventFile {
         match durable {
             // The directory is not synced, so a power cut may lose the file. That is acceptable
             // because peers also have these events.
-            Durable::Now => write_whole(disk, &temporary, &name, parts)?,
-            Durable::Later => write_unsynced(disk, &temporary, &name, parts)?,
+            SyncPolicy::Now => write_atomically(disk, &temporary, &name, parts)?,
+            SyncPolicy::Later => write_unsynced(disk, &temporary, &name, parts)?,
         }
         Ok(written)
     }
 
     pub(super) fn sync(&self, disk: &dyn Disk) -> Result<(), StorageError> {
-        let full = path(EVENT_FOLDER, &self.name());
+        let full = path(EVENT_DIR, &self.name());
         let mut file = disk.open(&full).map_err(StorageError::io("open", &full))?;
         file.sync().map_err(StorageError::io("sync", &full))
     }
 
     /// Durably rewrites the file. Simply retrying a failed sync could succeed despite lost bytes.
-    pub(super) fn write_again(&self, disk: &dyn Disk) -> Result<(), StorageError> {
+    pub(super) fn rewrite_durably(&self, disk: &dyn Disk) -> Result<(), StorageError> {
         let blocks = (0..self.blocks.len()).map(|at| self.block(disk, at));
         let blocks: Vec<_> = blocks.collect::<Result<_, _>>()?;
-        Self::write(disk, &blocks, Durable::Now).map(drop)
+        Self::write(disk, &blocks, SyncPolicy::Now).map(drop)
     }
 
     /// Returns whether all blocks match their checksums.
@@ -138,7 +138,7 @@ impl EventFile {
     }
 
     pub(super) fn block(&self, disk: &dyn Disk, at: usize) -> Result<Block, StorageError> {
-        let full = path(EVENT_FOLDER, &self.name());
+        let full = path(EVENT_DIR, &self.name());
         let damaged = || StorageError::SegmentDamaged {
             file: full.clone(),
             what: "its events do not match their checksum".into(),
@@ -153,15 +153,15 @@ impl EventFile {
 }
 
 /// Encodes the file header that precedes the blocks.
-pub(super) fn head_of(blocks: &[BlockHead]) -> Vec<u8> {
+pub(super) fn encode_header(blocks: &[BlockHeader]) -> Vec<u8> {
     let stored =
-        v1::EventFileHead { blocks: blocks.iter().copied().map(BlockHead::to_stored).collect() };
+        v1::EventFileHead { blocks: blocks.iter().copied().map(BlockHeader::to_stored).collect() };
     FORMAT.frame(&stored.encode_to_vec())
 }
 
 /// Returns a file's temporary and final paths, relative to the data directory.
 pub(super) fn temporary_name(from: u64, to: u64) -> (String, String) {
-    let name = path(EVENT_FOLDER, &name(from, to));
+    let name = path(EVENT_DIR, &name(from, to));
     (format!("{name}{TEMPORARY}"), name)
 }
 
@@ -169,7 +169,7 @@ fn name(from: u64, to: u64) -> String {
     format!("{from:020}-{to:020}{SUFFIX}")
 }
 
-fn is_of_events(name: &str) -> bool {
+fn is_event_file(name: &str) -> bool {
     name.ends_with(SUFFIX)
 }
 
@@ -185,16 +185,16 @@ pub(super) struct Opened {
 /// Opens all usable files, and deletes corrupt ones that follow the first usable file.
 pub(super) fn open_files(disk: &dyn Disk) -> Opened {
     let mut opened = Opened::default();
-    let names = remove_temporary(disk, EVENT_FOLDER)
-        .and_then(|()| disk.list(EVENT_FOLDER).map_err(StorageError::io("list", EVENT_FOLDER)));
+    let names = remove_temporary(disk, EVENT_DIR)
+        .and_then(|()| disk.list(EVENT_DIR).map_err(StorageError::io("list", EVENT_DIR)));
     let names = names.unwrap_or_else(|error| {
         tracing::error!(%error, "events that were kept cannot be used");
         Vec::new()
     });
     let mut covered = None;
     for name in names.iter().filter(|name| *name != FORGOTTEN_FILE) {
-        let full = path(EVENT_FOLDER, name);
-        if !is_of_events(name) {
+        let full = path(EVENT_DIR, name);
+        if !is_event_file(name) {
             tracing::warn!(file = full, "not a file of events");
             continue;
         }

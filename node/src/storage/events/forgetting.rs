@@ -15,7 +15,7 @@ use acd::event::{ContactEvent, Event};
 use acd::ids::ContactId;
 
 use super::block::blocks;
-use super::file::{Durable, EventFile};
+use super::file::{EventFile, SyncPolicy};
 use super::strays::Strays;
 use super::{EntryEvents, EventStore};
 use crate::storage::StorageError;
@@ -29,7 +29,7 @@ pub(super) struct Walk {
     whom: Forgotten,
     /// The log index of the latest erasure.
     up_to: u64,
-    part: Part,
+    part: EventErasurePhase,
     /// The scan position. The next file starts at or after this log index, or before it during the
     /// `Find` phase.
     next: u64,
@@ -40,7 +40,7 @@ pub(super) struct Walk {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Part {
+enum EventErasurePhase {
     Find,
     Others,
     Named,
@@ -52,7 +52,7 @@ impl Walk {
         for entry in entries {
             for event in &entry.events {
                 let Event::Contact { contact, .. } = event else { continue };
-                let is_named = names_one(&self.whom, entry.index, event);
+                let is_named = names_erased_customer(&self.whom, entry.index, event);
                 let before =
                     if is_named { Some(self.up_to) } else { self.whom.of_contact(contact) };
                 if let Some(before) = before {
@@ -67,12 +67,13 @@ impl Walk {
     fn deletes(&self, index: u64, event: &Event) -> bool {
         let Event::Contact { contact, .. } = event else { return false };
         self.gone.get(contact).is_some_and(|before| index < *before)
-            && names_one(&self.whom, index, event) == (self.part == Part::Named)
+            && names_erased_customer(&self.whom, index, event)
+                == (self.part == EventErasurePhase::Named)
     }
 }
 
 /// Returns whether an event names an erased customer.
-pub fn names_one(whom: &Forgotten, index: u64, event: &Event) -> bool {
+pub fn names_erased_customer(whom: &Forgotten, index: u64, event: &Event) -> bool {
     match event {
         Event::Contact { what: ContactEvent::Closed(record), .. } => whom.has(index, record),
         _ => false,
@@ -87,7 +88,7 @@ impl EventStore {
     ///
     /// Returns `StorageError::Io`. The caller should retry later.
     pub fn forget(&self, whom: &Forgotten) -> Result<bool, StorageError> {
-        self.forget_unknown(whom, |_| Ok(true))
+        self.erase_with_orphans(whom, |_| Ok(true))
     }
 
     /// Restarts the scan for erased customers from scratch.
@@ -95,7 +96,7 @@ impl EventStore {
     /// # Errors
     ///
     /// Returns `StorageError::Io`. The caller should retry later.
-    pub fn search_again(&self) -> Result<(), StorageError> {
+    pub fn restart_erasure_scan(&self) -> Result<(), StorageError> {
         self.writing().begin_anew(&*self.disk)
     }
 
@@ -105,7 +106,7 @@ impl EventStore {
     /// # Errors
     ///
     /// Returns [`StorageError::Io`] or an error from `is_known`. The caller should retry later.
-    pub fn forget_unknown(
+    pub fn erase_with_orphans(
         &self,
         whom: &Forgotten,
         is_known: impl Fn(&ContactId) -> Result<bool, StorageError>,
@@ -121,7 +122,7 @@ impl EventStore {
             forgetting.walk = Some(Walk {
                 whom: whom.clone(),
                 up_to: newest,
-                part: Part::Find,
+                part: EventErasurePhase::Find,
                 next: newest,
                 strays: Strays::default(),
                 gone: BTreeMap::new(),
@@ -129,7 +130,7 @@ impl EventStore {
         }
         let Some(walk) = &mut forgetting.walk else { return Ok(false) };
         let up_to = walk.up_to;
-        if walk.part == Part::Find {
+        if walk.part == EventErasurePhase::Find {
             let file = self.files().range(..walk.next).next_back().map(|(_, file)| file.clone());
             if let Some(file) = file {
                 walk.find(&self.all(&file)?);
@@ -141,7 +142,7 @@ impl EventStore {
                     walk.gone.insert(contact.clone(), up_to);
                 }
             }
-            (walk.part, walk.next) = (Part::Others, 0);
+            (walk.part, walk.next) = (EventErasurePhase::Others, 0);
             if walk.gone.is_empty() {
                 forgetting.finish(&*self.disk, up_to)?;
             }
@@ -149,10 +150,10 @@ impl EventStore {
         }
         let file = self.files().range(walk.next..up_to).next().map(|(_, file)| file.clone());
         if let Some(file) = file {
-            self.take_out(&file, walk)?;
+            self.rewrite_without_erased(&file, walk)?;
             walk.next = file.from + 1;
-        } else if walk.part == Part::Others {
-            (walk.part, walk.next) = (Part::Named, 0);
+        } else if walk.part == EventErasurePhase::Others {
+            (walk.part, walk.next) = (EventErasurePhase::Named, 0);
         } else {
             forgetting.finish(&*self.disk, up_to)?;
         }
@@ -184,7 +185,7 @@ impl EventStore {
     }
 
     /// Rewrites a file without the events that the scan's current phase deletes.
-    fn take_out(&self, file: &EventFile, walk: &Walk) -> Result<(), StorageError> {
+    fn rewrite_without_erased(&self, file: &EventFile, walk: &Walk) -> Result<(), StorageError> {
         let all = self.all(file)?;
         let is_gone = |entry: &EntryEvents, event: &Event| walk.deletes(entry.index, event);
         if !all.iter().any(|entry| entry.events.iter().any(|event| is_gone(entry, event))) {
@@ -198,7 +199,7 @@ impl EventStore {
         let left: Vec<_> = all.iter().filter_map(without).collect();
         let entries = left.iter().map(|entry| &**entry);
         let blocks = blocks(file.from..=file.to, entries);
-        let written = EventFile::write(&*self.disk, &blocks, Durable::Now)?;
+        let written = EventFile::write(&*self.disk, &blocks, SyncPolicy::Now)?;
         self.files().insert(written.from, Arc::new(written));
         Ok(())
     }

@@ -39,26 +39,26 @@ use acd::time::{LogTime, Millis};
 use tokio::sync::Notify;
 
 use self::block::blocks;
-pub use self::block::{Block, BlockHead};
-pub use self::file::EVENT_FOLDER;
-use self::file::{Durable, EventFile, Opened, open_files};
+pub use self::block::{Block, BlockHeader};
+pub use self::file::EVENT_DIR;
+use self::file::{EventFile, Opened, SyncPolicy, open_files};
 use self::forgetting::Forgetting;
-pub use self::forgetting::names_one;
+pub use self::forgetting::names_erased_customer;
 use super::framed::path;
-use super::{StorageError, urgently};
-use crate::seams::{Disk, Room};
+use super::{StorageError, without_yielding};
+use crate::seams::{Disk, DiskSpace};
 
 /// Number of events per file: about 6 MB, or 3,000 contacts.
 const EVENTS_PER_FILE: usize = 32_768;
 /// Maximum number of events buffered while writes fail. Beyond this, the oldest are dropped.
-const EVENTS_WAITING_MAX: usize = 8 * EVENTS_PER_FILE;
+const EVENTS_BUFFERED_MAX: usize = 8 * EVENTS_PER_FILE;
 /// Size in bytes at which a new file is started, which matters for events with many attributes.
 const FILE_BYTES: usize = 16 << 20;
 /// Free disk percentage below which the oldest events are deleted, because a full disk stops the
 /// node. Well below the alarm threshold.
 const FREE_PERCENT_MIN: u64 = DISK_FREE_PERCENT_MIN / 2;
 /// Maximum number of entries returned per read.
-const ENTRIES_AT_ONCE: usize = 256;
+const ENTRIES_PER_READ: usize = 256;
 
 /// The events of one log entry.
 #[derive(Clone, Debug, PartialEq)]
@@ -78,7 +78,7 @@ impl EntryEvents {
 
 /// Retention limits for stored events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct KeepEvents {
+pub struct EventRetention {
     /// The maximum age.
     pub time: Millis,
     /// The maximum total file size in bytes. 0 disables storing events on disk.
@@ -99,7 +99,7 @@ pub struct Gap {
 
 pub struct EventStore {
     disk: Arc<dyn Disk>,
-    keep: KeepEvents,
+    keep: EventRetention,
     /// Keyed by first log index.
     files: Mutex<BTreeMap<u64, Arc<EventFile>>>,
     /// Corrupt files found at startup that precede all usable files, pending deletion.
@@ -141,18 +141,18 @@ impl Recent {
     }
 }
 
-fn is_nearly_full(Room { free, size }: Room) -> bool {
+fn is_nearly_full(DiskSpace { free, size }: DiskSpace) -> bool {
     free < size / 100 * FREE_PERCENT_MIN
 }
 
 impl EventStore {
     /// Opens the event store of a data directory. Unusable files are logged and skipped, because
     /// missing events must not prevent startup.
-    pub fn open(disk: Arc<dyn Disk>, keep: KeepEvents) -> Self {
+    pub fn open(disk: Arc<dyn Disk>, keep: EventRetention) -> Self {
         let Opened { files, damaged } =
             if keep.bytes > 0 { open_files(&*disk) } else { Opened::default() };
         let covered = files.last_key_value().map_or(0, |(_, file)| file.to + 1);
-        let forgetting = Forgetting::open(&*disk, EVENT_FOLDER);
+        let forgetting = Forgetting::open(&*disk, EVENT_DIR);
         Self {
             disk,
             keep,
@@ -206,7 +206,7 @@ impl EventStore {
         recent.entries.push_back(entry.clone());
         let are_many = recent.events >= EVENTS_PER_FILE;
         let mut is_torn = false;
-        while recent.events > EVENTS_WAITING_MAX && recent.entries.len() > 1 {
+        while recent.events > EVENTS_BUFFERED_MAX && recent.entries.len() > 1 {
             let oldest = recent.entries.front().map_or(0, |entry| entry.index);
             recent.drop_up_to(oldest);
             is_torn = true;
@@ -284,7 +284,7 @@ impl EventStore {
             return Ok(());
         }
         let write = || self.write_range(from..=to, &entries);
-        if is_behind { urgently(write) } else { write() }
+        if is_behind { without_yielding(write) } else { write() }
     }
 
     /// Writes the events of a log range into as many files as necessary.
@@ -297,17 +297,17 @@ impl EventStore {
         while from <= to {
             let Some(file) = EventFile::write_entries(&*self.disk, from..=to, entries)? else {
                 let entries = entries.iter().map(|entry| &**entry);
-                return self.put(blocks(from..=to, entries), Durable::Later);
+                return self.put(blocks(from..=to, entries), SyncPolicy::Later);
             };
             from = file.to + 1;
             entries = &entries[entries.partition_point(|entry| entry.index < from)..];
-            self.add(file, Durable::Later);
+            self.add(file, SyncPolicy::Later);
         }
         Ok(())
     }
 
     /// Writes consecutive blocks into as many files as necessary.
-    fn put(&self, blocks: Vec<Block>, durable: Durable) -> Result<(), StorageError> {
+    fn put(&self, blocks: Vec<Block>, durable: SyncPolicy) -> Result<(), StorageError> {
         let mut rest = &blocks[..];
         while !rest.is_empty() {
             let mut bytes = 0;
@@ -325,9 +325,9 @@ impl EventStore {
     }
 
     /// Registers a completely written file.
-    fn add(&self, file: EventFile, durable: Durable) {
+    fn add(&self, file: EventFile, durable: SyncPolicy) {
         let to = file.to;
-        if durable == Durable::Later {
+        if durable == SyncPolicy::Later {
             self.unsynced().insert(file.from);
         }
         self.files().insert(file.from, Arc::new(file));
@@ -365,7 +365,7 @@ impl EventStore {
     fn remove(&self, file: &EventFile) -> bool {
         self.files().remove(&file.from);
         self.sync_oldest();
-        let name = path(EVENT_FOLDER, &file.name());
+        let name = path(EVENT_DIR, &file.name());
         let removed = self.disk.remove(&name).map_err(StorageError::io("remove", &name));
         removed.map_err(|error| tracing::warn!(%error, "a file of events stays")).is_ok()
     }

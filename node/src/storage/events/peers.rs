@@ -5,7 +5,7 @@ use std::sync::atomic::Ordering;
 
 use acd::time::LogTime;
 
-use super::file::{Durable, EVENT_FOLDER};
+use super::file::{EVENT_DIR, SyncPolicy};
 use super::reading::oldest;
 use super::{Block, EventStore, Gap};
 use crate::storage::StorageError;
@@ -73,7 +73,7 @@ impl EventStore {
     /// Returns the block containing entry `to`, or else the last block before it.
     fn last_block_up_to(&self, mut to: u64) -> Option<Block> {
         loop {
-            if let Ok(block) = self.block_with(to) {
+            if let Ok(block) = self.block_containing(to) {
                 return Some(block);
             }
             let file = self.files().range(..=to).next_back().map(|(_, file)| file.clone())?;
@@ -96,11 +96,11 @@ impl EventStore {
         let before = self.files().range(..=to).next_back().map(|(_, file)| file.to);
         let follow = |pair: &[Block]| pair[0].head.to.checked_add(1) == Some(pair[1].head.from);
         if to >= covered_to || before >= Some(from) || !blocks.windows(2).all(follow) {
-            let folder = EVENT_FOLDER.into();
+            let folder = EVENT_DIR.into();
             return Err(StorageError::SegmentOutOfOrder { folder, from, to, covered_to });
         }
         if blocks.iter().any(|block| block.entries().is_err()) {
-            let file = EVENT_FOLDER.into();
+            let file = EVENT_DIR.into();
             return Err(StorageError::SegmentDamaged {
                 file,
                 what: "a newer program's events".into(),
@@ -108,6 +108,6 @@ impl EventStore {
         }
         // The peer may not have finished erasing customers.
         forgetting.begin_anew(&*self.disk)?;
-        self.put(blocks, Durable::Now)
+        self.put(blocks, SyncPolicy::Now)
     }
 }

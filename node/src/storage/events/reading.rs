@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 use acd::time::LogTime;
 
-use super::block::{Block, BlockHead};
+use super::block::{Block, BlockHeader};
 use super::file::EventFile;
-use super::{ENTRIES_AT_ONCE, EntryEvents, EventStore, Gone};
+use super::{ENTRIES_PER_READ, EntryEvents, EventStore, Gone};
 use crate::storage::StorageError;
 
 impl EventStore {
@@ -28,11 +28,11 @@ impl EventStore {
                 let recent = self.recent();
                 if next >= recent.from {
                     let at = recent.entries.partition_point(|entry| entry.index < next);
-                    let later = recent.entries.iter().skip(at).take(ENTRIES_AT_ONCE);
+                    let later = recent.entries.iter().skip(at).take(ENTRIES_PER_READ);
                     return Ok(later.cloned().collect());
                 }
             }
-            let block = self.block_with(next)?;
+            let block = self.block_containing(next)?;
             let mut entries = self.entries(&block)?;
             entries.retain(|entry| entry.index >= next);
             if !entries.is_empty() {
@@ -44,7 +44,7 @@ impl EventStore {
 
     /// Returns the log index after which the stored events have no gaps, or `None` if events are
     /// not stored.
-    pub fn kept_after(&self) -> Option<u64> {
+    pub fn contiguous_after(&self) -> Option<u64> {
         if !self.is_kept() {
             return None;
         }
@@ -61,19 +61,19 @@ impl EventStore {
     }
 
     /// Returns the block containing entry `index`.
-    pub(super) fn block_with(&self, index: u64) -> Result<Block, Gone> {
+    pub(super) fn block_containing(&self, index: u64) -> Result<Block, Gone> {
         loop {
             let file = self.files().range(..=index).next_back().map(|(_, file)| file.clone());
             let file = file.filter(|file| index <= file.to).ok_or(Gone)?;
             let at = file.blocks.partition_point(|(block, _)| block.to < index);
-            if let Some(block) = self.read(&file, at)? {
+            if let Some(block) = self.read_block(&file, at)? {
                 return Ok(block);
             }
         }
     }
 
     /// Reads a block of a file. Returns `None` if the file has been replaced.
-    fn read(&self, file: &Arc<EventFile>, at: usize) -> Result<Option<Block>, Gone> {
+    fn read_block(&self, file: &Arc<EventFile>, at: usize) -> Result<Option<Block>, Gone> {
         let is_there =
             || self.files().get(&file.from).is_some_and(|there| Arc::ptr_eq(there, file));
         if let Ok(block) = file.block(&*self.disk, at) {
@@ -101,7 +101,7 @@ impl EventStore {
 
     fn entries(&self, block: &Block) -> Result<Vec<Arc<EntryEvents>>, Gone> {
         block.entries().map_err(|why| {
-            let BlockHead { from, to, .. } = block.head();
+            let BlockHeader { from, to, .. } = block.head();
             tracing::error!(from, to, why, "events of these entries are not understood");
             Gone
         })
@@ -109,7 +109,7 @@ impl EventStore {
 
     /// Calls `see` for each entry in the period, newest first, until it breaks. Skips missing
     /// events and blocks that start at or after `before`.
-    pub fn visit_back(
+    pub fn visit_newest_first(
         &self,
         time: Range<LogTime>,
         before: Option<u64>,
@@ -137,7 +137,7 @@ impl EventStore {
                 if block.newest < time.start {
                     return;
                 }
-                let Ok(Some(block)) = self.read(file, at) else { continue };
+                let Ok(Some(block)) = self.read_block(file, at) else { continue };
                 if self.entries(&block).is_ok_and(|entries| show(&entries).is_break()) {
                     return;
                 }

@@ -18,7 +18,7 @@
 use std::mem::take;
 use std::sync::{Arc, PoisonError};
 
-use super::file::{EVENT_FOLDER, EventFile, delete};
+use super::file::{EVENT_DIR, EventFile, delete};
 use super::{EventStore, is_nearly_full};
 use crate::storage::StorageError;
 use crate::storage::framed::sync_names;
@@ -65,11 +65,11 @@ impl EventStore {
         // The file may have been deleted.
         let file = self.files().get(&next).cloned();
         let synced = file.map_or(Ok(()), |file| {
-            file.sync(&*self.disk).or_else(|_| file.write_again(&*self.disk))
+            file.sync(&*self.disk).or_else(|_| file.rewrite_durably(&*self.disk))
         });
         self.unsynced().remove(&next);
         let is_last = self.unsynced().range(..=to).next().is_none();
-        let named = if is_last { sync_names(&*self.disk, EVENT_FOLDER) } else { Ok(()) };
+        let named = if is_last { sync_names(&*self.disk, EVENT_DIR) } else { Ok(()) };
         // One failed sync must not block the other files.
         if let Err(error) = synced.and(named) {
             tracing::warn!(%error, "events may not be on the disk yet; peers have them, too");

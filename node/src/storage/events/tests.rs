@@ -20,10 +20,10 @@ use crate::storage::power_cut::PowerCut;
 use crate::storage::records::Forgotten;
 use crate::storage::records::tests::contact;
 
-const KEEP: KeepEvents = KeepEvents { time: Millis::days(3), bytes: 1 << 30 };
+const KEEP: EventRetention = EventRetention { time: Millis::days(3), bytes: 1 << 30 };
 const NOW: LogTime = LogTime(1_000_000);
 
-fn open(folder: &tempfile::TempDir, keep: KeepEvents) -> EventStore {
+fn open(folder: &tempfile::TempDir, keep: EventRetention) -> EventStore {
     EventStore::open(Arc::new(RealDisk::new(folder.path())), keep)
 }
 
@@ -61,7 +61,7 @@ fn read(store: &EventStore, mut after: u64) -> Result<Vec<u64>, Gone> {
 }
 
 fn files(folder: &tempfile::TempDir) -> Vec<std::path::PathBuf> {
-    let files = fs::read_dir(folder.path().join(EVENT_FOLDER)).unwrap();
+    let files = fs::read_dir(folder.path().join(EVENT_DIR)).unwrap();
     let mut files: Vec<_> = files.map(|file| file.unwrap().path()).collect();
     files.sort();
     files
@@ -111,7 +111,7 @@ fn returning_node_backfills_missing_events() {
     here.restart(3_000);
     note(&here, 3_001..=4_000);
     assert_eq!(here.after(1_000), Err(Gone), "it is not known what came next");
-    assert_eq!(here.kept_after(), Some(3_000));
+    assert_eq!(here.contiguous_after(), Some(3_000));
     let gaps = here.gaps(NOW);
     assert_eq!(gaps, [Gap { range: 1_001..=3_000, is_oldest: false }]);
 
@@ -128,7 +128,7 @@ fn returning_node_backfills_missing_events() {
     let [Gap { range, .. }] = &here.gaps(NOW)[..] else { panic!("one is left") };
     assert_eq!(*range, blocks[0].head().from..=blocks[0].head().to);
     here.fill(blocks.clone()).unwrap();
-    assert_eq!(here.kept_after(), Some(0));
+    assert_eq!(here.contiguous_after(), Some(0));
     assert_eq!(read(&here, 0).unwrap(), (1..=4_000).collect::<Vec<_>>());
     assert!(here.fill(blocks).is_err(), "there is no gap any more");
 }
@@ -184,12 +184,12 @@ fn files_are_deleted_by_age_and_size() {
     assert_eq!(store.after(50), Err(Gone));
     assert_eq!(read(&store, 100).unwrap().len(), 300);
     let bytes = store.bytes();
-    let store = open(&folder, KeepEvents { bytes: bytes / 2, ..KEEP });
+    let store = open(&folder, EventRetention { bytes: bytes / 2, ..KEEP });
     store.expire(NOW);
     assert_eq!(read(&store, 300).unwrap().len(), 100);
     assert_eq!((store.after(200), files(&folder).len()), (Err(Gone), 1));
 
-    let none = open(&tempfile::tempdir().unwrap(), KeepEvents { bytes: 0, ..KEEP });
+    let none = open(&tempfile::tempdir().unwrap(), EventRetention { bytes: 0, ..KEEP });
     note(&none, 1..=10);
     assert_eq!((none.after(0), none.gaps(NOW)), (Err(Gone), vec![]));
 }
@@ -328,7 +328,7 @@ fn corrupt_or_truncated_file_never_yields_wrong_events() {
 #[test]
 fn unwritable_disk_drops_oldest_events_to_bound_memory() {
     let folder = tempfile::tempdir().unwrap();
-    fs::write(folder.path().join(EVENT_FOLDER), "in the way").unwrap();
+    fs::write(folder.path().join(EVENT_DIR), "in the way").unwrap();
     let store = open(&folder, KEEP);
     let many = |index| {
         let event = Event::TimeSet { from: LogTime(0), to: LogTime(index) };
@@ -341,7 +341,7 @@ fn unwritable_disk_drops_oldest_events_to_bound_memory() {
     assert_eq!(store.after(1), Err(Gone));
     let kept = read(&store, 90).unwrap();
     assert_eq!(kept, (91..=100).collect::<Vec<_>>());
-    assert!(store.recent().events <= EVENTS_WAITING_MAX);
+    assert!(store.recent().events <= EVENTS_BUFFERED_MAX);
 }
 
 #[test]
@@ -351,7 +351,7 @@ fn timeline_visits_newest_first() {
     note(&store, 1..=2_000);
     store.write(1_500).unwrap();
     let mut seen = Vec::new();
-    store.visit_back(LogTime(NOW.0 + 1_000)..LogTime(NOW.0 + 1_600), None, |entry| {
+    store.visit_newest_first(LogTime(NOW.0 + 1_000)..LogTime(NOW.0 + 1_600), None, |entry| {
         seen.push(entry.index);
         if seen.len() < 500 { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
     });
@@ -419,7 +419,8 @@ fn erasure_removes_all_events_of_customer_contacts() {
     store.note(&closed(52, 4, "+380441111111"));
     store.note(&closed(61, 5, ERASED));
     let whom = Forgotten::listed(Erasures::of_all(5, [hashed(5, ERASED)], 60));
-    let is_named = |entry: &EntryEvents| names_one(&whom, entry.index, &entry.events[0]);
+    let is_named =
+        |entry: &EntryEvents| names_erased_customer(&whom, entry.index, &entry.events[0]);
     assert!(store.after(50).unwrap().iter().any(|entry| is_named(entry)));
     while store.forget(&whom).unwrap() {}
     let left: Vec<_> = (1..=50).filter(|index| index % 7 != 3).chain([52, 61]).collect();
@@ -451,7 +452,7 @@ fn erasure_removes_contacts_without_closing_event() {
         asked.borrow_mut().insert(id.to_string());
         Ok(!["call-3", "call-5"].contains(&id.as_str()))
     };
-    while store.forget_unknown(&whom, is_known).unwrap() {}
+    while store.erase_with_orphans(&whom, is_known).unwrap() {}
     let left: Vec<_> = (1..=30).filter(|index| ![3, 5].contains(&(index % 7))).collect();
     assert_eq!(read(&store, 0).unwrap(), left);
     let without_end = ["call-0", "call-1", "call-2", "call-3", "call-5", "call-6"];

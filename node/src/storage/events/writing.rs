@@ -13,11 +13,11 @@ use std::sync::Arc;
 
 use acd::time::LogTime;
 
-use super::block::{BlockHead, Writer};
-use super::file::{EventFile, head_of, temporary_name};
+use super::block::{BlockHeader, Writer};
+use super::file::{EventFile, encode_header, temporary_name};
 use super::{EntryEvents, FILE_BYTES};
 use crate::seams::Disk;
-use crate::storage::framed::write_unsynced_by;
+use crate::storage::framed::write_unsynced_with;
 use crate::storage::{StorageError, give_way};
 
 /// Number of events that typically fill a block. Entries are never split.
@@ -27,36 +27,36 @@ const EVENTS_PER_BLOCK: usize = 320;
 const PLANNED_BYTES: usize = FILE_BYTES / 4 * 3;
 
 /// The entries and log range of a block to be written.
-struct Planned<'a> {
+struct PlannedBlock<'a> {
     from: u64,
     to: u64,
     entries: &'a [Arc<EntryEvents>],
 }
 
-impl Planned<'_> {
+impl PlannedBlock<'_> {
     fn events(&self) -> usize {
         self.entries.iter().map(|entry| entry.events.len()).sum()
     }
 
     /// Encodes the block.
-    fn write(&self, writer: &mut Writer) -> BlockHead {
+    fn write(&self, writer: &mut Writer) -> BlockHeader {
         writer.begin(self.from);
         self.entries.iter().for_each(|entry| writer.push_events(entry));
         writer.head(self.to)
     }
 
     /// Returns the header that the block would have at this length.
-    fn head(&self, length: u32) -> BlockHead {
+    fn head(&self, length: u32) -> BlockHeader {
         let stamp =
             |entry: Option<&Arc<EntryEvents>>| entry.map_or(LogTime(0), |entry| entry.stamp);
         let (oldest, newest) = (stamp(self.entries.first()), stamp(self.entries.last()));
         let Self { from, to, .. } = *self;
-        BlockHead { from, to, oldest, newest, length, checksum: u64::MAX }
+        BlockHeader { from, to, oldest, newest, length, checksum: u64::MAX }
     }
 }
 
 /// Divides a log range into one or more blocks.
-fn plan(range: RangeInclusive<u64>, entries: &[Arc<EntryEvents>]) -> Vec<Planned<'_>> {
+fn plan_blocks(range: RangeInclusive<u64>, entries: &[Arc<EntryEvents>]) -> Vec<PlannedBlock<'_>> {
     let (mut from, mut rest, mut all) = (*range.start(), entries, Vec::new());
     loop {
         let mut events = 0;
@@ -67,21 +67,21 @@ fn plan(range: RangeInclusive<u64>, entries: &[Arc<EntryEvents>]) -> Vec<Planned
         };
         let (entries, later) = rest.split_at(rest.iter().take_while(fits).count());
         let Some(next) = later.first() else {
-            all.push(Planned { from, to: *range.end(), entries });
+            all.push(PlannedBlock { from, to: *range.end(), entries });
             return all;
         };
-        all.push(Planned { from, to: next.index - 1, entries });
+        all.push(PlannedBlock { from, to: next.index - 1, entries });
         (from, rest) = (next.index, later);
     }
 }
 
 /// Estimates the size of the file header, assuming that all blocks have the first block's bytes per
 /// event.
-fn head_bytes(planned: &[Planned<'_>], first: BlockHead) -> usize {
-    let events = planned.first().map_or(1, Planned::events).max(1);
-    let length = |block: &Planned<'_>| first.length as usize * block.events() / events;
+fn head_bytes(planned: &[PlannedBlock<'_>], first: BlockHeader) -> usize {
+    let events = planned.first().map_or(1, PlannedBlock::events).max(1);
+    let length = |block: &PlannedBlock<'_>| first.length as usize * block.events() / events;
     let others = planned.iter().skip(1).map(|block| block.head(length(block) as u32));
-    head_of(&[first].into_iter().chain(others).collect::<Vec<_>>()).len()
+    encode_header(&[first].into_iter().chain(others).collect::<Vec<_>>()).len()
 }
 
 impl EventFile {
@@ -94,14 +94,14 @@ impl EventFile {
         range: RangeInclusive<u64>,
         entries: &[Arc<EntryEvents>],
     ) -> Result<Option<Self>, StorageError> {
-        let (mut planned, mut writer) = (plan(range, entries), Writer::new(0));
+        let (mut planned, mut writer) = (plan_blocks(range, entries), Writer::new(0));
         let first = planned[0].write(&mut writer);
         planned.truncate((PLANNED_BYTES / (first.length as usize).max(1)).max(1));
         let begins = head_bytes(&planned, first);
         let to = planned.last().map_or(first.to, |last| last.to);
         let (temporary, name) = temporary_name(first.from, to);
         let mut heads = vec![first];
-        let is_written = write_unsynced_by(disk, &temporary, &name, |file| {
+        let is_written = write_unsynced_with(disk, &temporary, &name, |file| {
             let mut write = |at: usize, bytes: &[u8]| {
                 file.write_at(at as u64, bytes).map_err(StorageError::io("write", &temporary))
             };
@@ -119,7 +119,7 @@ impl EventFile {
                     give_way();
                 }
             }
-            let head = head_of(&heads);
+            let head = encode_header(&heads);
             let is_foreseen = head.len() == begins;
             if is_foreseen {
                 write(0, &head)?;

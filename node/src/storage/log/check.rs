@@ -51,7 +51,7 @@ use codeq::Decode;
 use openraft_rt::AsyncRuntime;
 use raft_log::{RaftLogAction, WALRecord};
 
-use super::codec::{BadValue, Record, StoredLogId};
+use super::codec::{Record, StoredLogId, ValueDecodeError};
 use crate::storage::StorageError;
 
 /// The lock file of a log.
@@ -66,7 +66,7 @@ const RECORD_TYPE_MAX: u8 = 5;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Found {
     /// Torn writes, which must be removed before the log is used.
-    pub torn: Vec<Torn>,
+    pub torn: Vec<TornWrite>,
     /// The end of the log excluding torn writes, in bytes from its start.
     pub end: u64,
     pub records: u64,
@@ -74,7 +74,7 @@ pub struct Found {
 
 /// A torn write left by a crash.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Torn {
+pub enum TornWrite {
     /// An incomplete record at the end.
     Record {
         file: PathBuf,
@@ -90,7 +90,7 @@ pub enum Torn {
 ///
 /// # Errors
 ///
-/// Returns [`StorageError::LogDamaged`], [`StorageError::StrangeFile`],
+/// Returns [`StorageError::LogDamaged`], [`StorageError::UnexpectedFile`],
 /// [`StorageError::NewerVersion`], [`StorageError::OlderVersion`] or [`StorageError::Io`].
 pub(super) fn check<RT: AsyncRuntime>(
     folder: &Path,
@@ -101,11 +101,11 @@ pub(super) fn check<RT: AsyncRuntime>(
     while let Some(chunk) = chunks.last()
         && chunk.is_unwritten()?
     {
-        found.torn.push(Torn::Chunk { file: chunk.path.clone() });
+        found.torn.push(TornWrite::Chunk { file: chunk.path.clone() });
         chunks.pop();
     }
 
-    let mut state = State::default();
+    let mut state = LogExtent::default();
     let mut end = None;
     let count = chunks.len();
     for (at, chunk) in chunks.into_iter().enumerate() {
@@ -121,9 +121,9 @@ pub(super) fn check<RT: AsyncRuntime>(
             // Any later, unwritten chunk was created after this chunk's complete records. The
             // incomplete ones were never synced.
             found.torn.push(if walked.records == 0 {
-                Torn::Chunk { file: chunk.path.clone() }
+                TornWrite::Chunk { file: chunk.path.clone() }
             } else {
-                Torn::Record { file: chunk.path.clone(), keep: walked.end }
+                TornWrite::Record { file: chunk.path.clone(), keep: walked.end }
             });
         }
         found.records += walked.records;
@@ -137,10 +137,10 @@ pub(super) fn check<RT: AsyncRuntime>(
 }
 
 /// Durably removes torn writes.
-pub(super) fn clear(folder: &Path, torn: &[Torn]) -> Result<(), StorageError> {
+pub(super) fn clear(folder: &Path, torn: &[TornWrite]) -> Result<(), StorageError> {
     for torn in torn {
         match torn {
-            Torn::Record { file, keep } => {
+            TornWrite::Record { file, keep } => {
                 let cut = || {
                     let file = OpenOptions::new().write(true).open(file)?;
                     file.set_len(*keep)?;
@@ -148,7 +148,7 @@ pub(super) fn clear(folder: &Path, torn: &[Torn]) -> Result<(), StorageError> {
                 };
                 cut().map_err(StorageError::io("cut the last record off", &name(file)))?;
             }
-            Torn::Chunk { file } => {
+            TornWrite::Chunk { file } => {
                 fs::remove_file(file).map_err(StorageError::io("remove", &name(file)))?;
             }
         }
@@ -187,7 +187,7 @@ fn chunks(folder: &Path) -> Result<Vec<Chunk>, StorageError> {
             proper.then_some(start)
         });
         let Some(start) = start else {
-            return Err(StorageError::StrangeFile { file: name(&path) });
+            return Err(StorageError::UnexpectedFile { file: name(&path) });
         };
         let length = entry.metadata().map_err(StorageError::io("read", &name(&path)))?.len();
         chunks.push(Chunk { path, start, length });
@@ -196,7 +196,7 @@ fn chunks(folder: &Path) -> Result<Vec<Chunk>, StorageError> {
     Ok(chunks)
 }
 
-struct Walked {
+struct ChunkScan {
     records: u64,
     /// The file offset at which the valid records end.
     end: u64,
@@ -232,7 +232,7 @@ impl Chunk {
     }
 
     /// Returns the offset after the last non-zero byte at or after `at`, or `at` if there is none.
-    fn written_to(&self, at: u64) -> Result<u64, StorageError> {
+    fn written_end(&self, at: u64) -> Result<u64, StorageError> {
         let failed = |error| StorageError::io("read", &name(&self.path))(error);
         let mut file = self.open_at(at)?;
         let mut buffer = vec![0; 64 << 10];
@@ -251,10 +251,10 @@ impl Chunk {
 
     fn walk<RT: AsyncRuntime>(
         &self,
-        state: &mut State,
+        state: &mut LogExtent,
         see: &mut dyn FnMut(Record<RT>),
-    ) -> Result<Walked, StorageError> {
-        let mut reader = Counted { inner: self.open_at(0)?, count: 0 };
+    ) -> Result<ChunkScan, StorageError> {
+        let mut reader = CountingReader { inner: self.open_at(0)?, count: 0 };
         let (mut records, mut end) = (0, 0);
         while end < self.length {
             match Record::<RT>::decode(&mut reader) {
@@ -269,31 +269,27 @@ impl Chunk {
                     end = reader.count;
                 }
                 Err(error) => {
-                    self.must_be_torn::<RT>(end, error)?;
-                    return Ok(Walked { records, end, torn: true });
+                    self.ensure_torn::<RT>(end, error)?;
+                    return Ok(ChunkScan { records, end, torn: true });
                 }
             }
         }
-        Ok(Walked { records, end, torn: false })
+        Ok(ChunkScan { records, end, torn: false })
     }
 
     /// Fails unless the unreadable record at `at` could be a torn write.
-    fn must_be_torn<RT: AsyncRuntime>(
-        &self,
-        at: u64,
-        error: io::Error,
-    ) -> Result<(), StorageError> {
+    fn ensure_torn<RT: AsyncRuntime>(&self, at: u64, error: io::Error) -> Result<(), StorageError> {
         match error.kind() {
-            ErrorKind::UnexpectedEof => self.must_begin_like_a_record(at),
+            ErrorKind::UnexpectedEof => self.check_record_type(at),
             ErrorKind::InvalidData => {
-                let written = self.written_to(at)?;
+                let written = self.written_end(at)?;
                 if written == at {
                     return Ok(());
                 }
-                if self.ends_early_at::<RT>(at, written.next_multiple_of(BLOCK_BYTES))? {
-                    return self.must_begin_like_a_record(at);
+                if self.is_truncated_at::<RT>(at, written.next_multiple_of(BLOCK_BYTES))? {
+                    return self.check_record_type(at);
                 }
-                Err(self.invalid(at, &error))
+                Err(self.invalid_record_error(at, &error))
             }
             _ => Err(StorageError::io("read", &name(&self.path))(error)),
         }
@@ -301,7 +297,11 @@ impl Chunk {
 
     /// Returns whether the record at `at` would be torn if the file ended at `border`. A complete
     /// but corrupt record does not qualify, as it may have been acknowledged.
-    fn ends_early_at<RT: AsyncRuntime>(&self, at: u64, border: u64) -> Result<bool, StorageError> {
+    fn is_truncated_at<RT: AsyncRuntime>(
+        &self,
+        at: u64,
+        border: u64,
+    ) -> Result<bool, StorageError> {
         if border >= self.length {
             return Ok(false);
         }
@@ -317,7 +317,7 @@ impl Chunk {
 
     /// Validates the type field of a truncated record, in case it ends before any value header
     /// could be checked.
-    fn must_begin_like_a_record(&self, at: u64) -> Result<(), StorageError> {
+    fn check_record_type(&self, at: u64) -> Result<(), StorageError> {
         let mut first = Vec::new();
         let read = self.open_at(at)?.take(4).read_to_end(&mut first);
         read.map_err(StorageError::io("read", &name(&self.path)))?;
@@ -325,9 +325,9 @@ impl Chunk {
         if proper { Ok(()) } else { Err(self.damaged(at, "what is there is no record")) }
     }
 
-    fn invalid(&self, at: u64, error: &io::Error) -> StorageError {
-        let inner = error.get_ref().and_then(|inner| inner.downcast_ref::<BadValue>());
-        let Some(BadValue::Version { version, newer, known, .. }) = inner else {
+    fn invalid_record_error(&self, at: u64, error: &io::Error) -> StorageError {
+        let inner = error.get_ref().and_then(|inner| inner.downcast_ref::<ValueDecodeError>());
+        let Some(ValueDecodeError::Version { version, newer, known, .. }) = inner else {
             return self.damaged(at, &error.to_string());
         };
         let (file, version, known) = (name(&self.path), u32::from(*version), known.clone());
@@ -339,12 +339,12 @@ impl Chunk {
     }
 }
 
-struct Counted<R> {
+struct CountingReader<R> {
     inner: R,
     count: u64,
 }
 
-impl<R: Read> Read for Counted<R> {
+impl<R: Read> Read for CountingReader<R> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         let n = self.inner.read(buffer)?;
         self.count += n as u64;
@@ -354,7 +354,7 @@ impl<R: Read> Read for Counted<R> {
 
 /// The log's extent, as reconstructed from its records.
 #[derive(Default)]
-struct State {
+struct LogExtent {
     last: Option<StoredLogId>,
     purged: Option<StoredLogId>,
     /// The half-open index range of entries seen and not truncated.
@@ -365,7 +365,7 @@ fn next(id: Option<StoredLogId>) -> u64 {
     id.map_or(0, |id| id.0.index + 1)
 }
 
-impl State {
+impl LogExtent {
     fn apply<RT: AsyncRuntime>(&mut self, record: &Record<RT>) -> Result<(), &'static str> {
         match record {
             WALRecord::Checkpoint(state) => {

@@ -38,7 +38,7 @@ const HEAD_BYTES: usize = 10;
 /// are much smaller.
 const MESSAGE_BYTES_MAX: usize = 64 << 20;
 
-struct Values<T: 'static> {
+struct ValueFormat<T: 'static> {
     kind: u8,
     what: &'static str,
     /// The readable versions and their readers, oldest first. The last version is the one written.
@@ -47,11 +47,12 @@ struct Values<T: 'static> {
 
 type Reader<T> = fn(Bytes) -> Result<T, Malformed>;
 
-const LOG_IDS: Values<LogId> =
-    Values { kind: 0xa1, what: "log id", readers: &[(1, read_log_id_1)] };
-const VOTES: Values<Vote> = Values { kind: 0xa2, what: "vote", readers: &[(1, read_vote_1)] };
-const PAYLOADS: Values<Payload> =
-    Values { kind: 0xa3, what: "log payload", readers: &[(1, payload_from_bytes)] };
+const LOG_IDS: ValueFormat<LogId> =
+    ValueFormat { kind: 0xa1, what: "log id", readers: &[(1, read_log_id_1)] };
+const VOTES: ValueFormat<Vote> =
+    ValueFormat { kind: 0xa2, what: "vote", readers: &[(1, read_vote_1)] };
+const PAYLOADS: ValueFormat<Payload> =
+    ValueFormat { kind: 0xa3, what: "log payload", readers: &[(1, payload_from_bytes)] };
 
 fn read_log_id_1(message: Bytes) -> Result<LogId, Malformed> {
     let stored = v1::LogId::decode(message).map_err(|_| Malformed { what: LOG_IDS.what })?;
@@ -65,7 +66,7 @@ fn read_vote_1(message: Bytes) -> Result<Vote, Malformed> {
 
 /// A decoding error other than premature end of file.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
-pub(super) enum BadValue {
+pub(super) enum ValueDecodeError {
     #[error("there is no {what} where one belongs")]
     Other { what: &'static str },
     #[error("the head of a {what} is damaged")]
@@ -77,13 +78,13 @@ pub(super) enum BadValue {
     Message(Malformed),
 }
 
-impl From<BadValue> for io::Error {
-    fn from(bad: BadValue) -> Self {
+impl From<ValueDecodeError> for io::Error {
+    fn from(bad: ValueDecodeError) -> Self {
         Self::new(io::ErrorKind::InvalidData, bad)
     }
 }
 
-impl<T> Values<T> {
+impl<T> ValueFormat<T> {
     fn write(&self, message: &[u8], mut to: impl Write) -> io::Result<usize> {
         let length = message.len();
         if length > MESSAGE_BYTES_MAX {
@@ -95,7 +96,7 @@ impl<T> Values<T> {
         head[0] = self.kind;
         head[1] = version;
         head[2..6].copy_from_slice(&(length as u32).to_be_bytes());
-        let check = head_check(&head);
+        let check = header_checksum(&head);
         head[6..].copy_from_slice(&check);
         to.write_all(&head)?;
         to.write_all(message)?;
@@ -110,16 +111,16 @@ impl<T> Values<T> {
         // must not look like truncation.
         from.read_exact(&mut head[..1])?;
         if head[0] != self.kind {
-            return Err(BadValue::Other { what }.into());
+            return Err(ValueDecodeError::Other { what }.into());
         }
         from.read_exact(&mut head[1..])?;
-        if head[6..] != head_check(&head) {
-            return Err(BadValue::Head { what }.into());
+        if head[6..] != header_checksum(&head) {
+            return Err(ValueDecodeError::Head { what }.into());
         }
         let version = head[1];
         let length = u32::from_be_bytes([head[2], head[3], head[4], head[5]]) as usize;
         if length > MESSAGE_BYTES_MAX {
-            return Err(BadValue::Head { what }.into());
+            return Err(ValueDecodeError::Head { what }.into());
         }
         let mut message = Vec::with_capacity(length);
         from.take(length as u64).read_to_end(&mut message)?;
@@ -127,14 +128,14 @@ impl<T> Values<T> {
             return Err(io::ErrorKind::UnexpectedEof.into());
         }
         let reader = self.reader(version)?;
-        reader(message.into()).map_err(|malformed| BadValue::Message(malformed).into())
+        reader(message.into()).map_err(|malformed| ValueDecodeError::Message(malformed).into())
     }
 
-    fn reader(&self, version: u8) -> Result<Reader<T>, BadValue> {
+    fn reader(&self, version: u8) -> Result<Reader<T>, ValueDecodeError> {
         if let Some((_, reader)) = self.readers.iter().find(|(known, _)| *known == version) {
             return Ok(*reader);
         }
-        Err(BadValue::Version {
+        Err(ValueDecodeError::Version {
             what: self.what,
             version,
             newer: self.readers.last().is_none_or(|(last, _)| version > *last),
@@ -143,7 +144,7 @@ impl<T> Values<T> {
     }
 }
 
-fn head_check(head: &[u8; HEAD_BYTES]) -> [u8; 4] {
+fn header_checksum(head: &[u8; HEAD_BYTES]) -> [u8; 4] {
     let hash = xxhash_rust::xxh3::xxh3_64(&head[..6]);
     (hash as u32).to_be_bytes()
 }
@@ -215,8 +216,8 @@ impl<RT: AsyncRuntime> raft_log::Types for Types<RT> {
 /// more than the file's size.
 pub(super) fn file_bytes(payload: &Payload) -> u64 {
     /// The record type, the log id and payload headers, and the checksum.
-    const AROUND: u64 = 4 + 2 * HEAD_BYTES as u64 + 8;
-    AROUND
+    const RECORD_OVERHEAD_BYTES: u64 = 4 + 2 * HEAD_BYTES as u64 + 8;
+    RECORD_OVERHEAD_BYTES
         + match payload {
             Payload::Blank => 0,
             Payload::Normal(entry) => entry.0.len() as u64,
@@ -229,12 +230,12 @@ pub(super) fn payload_bytes(payload: &Payload) -> u64 {
     /// The tree node and the byte containers.
     const OVERHEAD: u64 = 128;
     /// A member's address, site and incarnation.
-    const MEMBER: u64 = 128;
+    const MEMBER_BYTES: u64 = 128;
     OVERHEAD
         + match payload {
             Payload::Blank => 0,
             Payload::Normal(entry) => entry.0.len() as u64,
-            Payload::Membership(membership) => membership.nodes().count() as u64 * MEMBER,
+            Payload::Membership(membership) => membership.nodes().count() as u64 * MEMBER_BYTES,
         }
 }
 
@@ -329,8 +330,8 @@ mod tests {
     // -- Version compatibility --------------------------------------------------------------------
 
     /// A hypothetical next payload version that stores each entry reversed.
-    const NEXT: Values<Payload> =
-        Values { readers: &[(1, payload_from_bytes), (2, reversed)], ..PAYLOADS };
+    const NEXT: ValueFormat<Payload> =
+        ValueFormat { readers: &[(1, payload_from_bytes), (2, reversed)], ..PAYLOADS };
 
     fn reversed(message: Bytes) -> Result<Payload, Malformed> {
         let bytes: Vec<u8> = message.iter().rev().copied().collect();

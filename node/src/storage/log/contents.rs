@@ -8,7 +8,7 @@ use raft_log::{RaftLogAction, WALRecord};
 
 use super::check::{self, Found};
 use super::codec::{Record, StoredLogId};
-use super::{FileLog, LOG_FOLDER, LogSettings, config, durable_mark, lock};
+use super::{FileLog, LOG_DIR, LogSettings, config, durable_mark, lock};
 use crate::raft::{Entry, LogId, Vote};
 use crate::seams::RealDisk;
 use crate::storage::StorageError;
@@ -45,7 +45,7 @@ impl<RT: AsyncRuntime> Held<RT> {
     /// Returns [`StorageError::LogInUse`] if a node is running on it, [`StorageError::LogDamaged`]
     /// if there is no log, or [`StorageError::Io`].
     pub fn hold(disk: &RealDisk) -> Result<Self, StorageError> {
-        let folder = disk.root().join(LOG_FOLDER);
+        let folder = disk.root().join(LOG_DIR);
         let name = check::name(&folder);
         if !folder.is_dir() {
             let what = "there is no log".into();
@@ -65,7 +65,7 @@ impl<RT: AsyncRuntime> Held<RT> {
     ///
     /// See [`FileLog::open`].
     pub fn read(&self) -> Result<Contents, StorageError> {
-        let folder = self.disk.root().join(LOG_FOLDER);
+        let folder = self.disk.root().join(LOG_DIR);
         if durable_mark::read(&self.disk)?.is_none() {
             let what = "the mark beside the log is gone, and with it perhaps the log".into();
             return Err(StorageError::LogDamaged { file: check::name(&folder), at: 0, what });

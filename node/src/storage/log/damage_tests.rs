@@ -7,7 +7,7 @@ use openraft::storage::RaftLogStorage;
 use openraft_rt_tokio::TokioRuntime;
 use raft_log::api::raft_log_writer::RaftLogWriter as _;
 
-use super::check::{Torn, check};
+use super::check::{TornWrite, check};
 use super::tests::*;
 use super::*;
 use crate::raft::{Entry, Payload};
@@ -61,7 +61,7 @@ async fn every_kind(last: u8) -> (tempfile::TempDir, RealDisk, Vec<u64>) {
 }
 
 fn look(disk: &RealDisk) -> Result<check::Found, StorageError> {
-    check::<TokioRuntime>(&disk.root().join(LOG_FOLDER), &mut |_| {})
+    check::<TokioRuntime>(&disk.root().join(LOG_DIR), &mut |_| {})
 }
 
 /// Demonstrates why these checks exist: `raft-log` does not protect the length prefix of a string,
@@ -149,9 +149,9 @@ async fn torn_write_loses_only_the_incomplete_record() {
             let found = look(&disk).unwrap();
             assert_eq!(found.end, keep, "{length} bytes");
             let expected = match (keep, length) {
-                (0, _) => vec![Torn::Chunk { file: path.clone() }],
+                (0, _) => vec![TornWrite::Chunk { file: path.clone() }],
                 (keep, length) if keep == length => vec![],
-                (keep, _) => vec![Torn::Record { file: path.clone(), keep }],
+                (keep, _) => vec![TornWrite::Record { file: path.clone(), keep }],
             };
             assert_eq!(found.torn, expected, "{length} bytes");
 
@@ -332,7 +332,7 @@ async fn missing_log_is_not_treated_as_new() {
     let mut log = create(&disk);
     log.save_vote(&vote(1)).await.unwrap();
     drop(log);
-    fs::remove_dir_all(disk.root().join(LOG_FOLDER)).unwrap();
+    fs::remove_dir_all(disk.root().join(LOG_DIR)).unwrap();
     let error = open(&disk).err().unwrap();
     assert_eq!(error.code(), "E-LOG-DAMAGED");
     assert!(error.to_string().contains("what came after is gone"), "{error}");
@@ -348,7 +348,7 @@ async fn log_without_mark_is_rejected() {
     assert_eq!(open(&disk).err().unwrap().code(), "E-LOG-DAMAGED");
     let again = Log::open_or_create(&disk, LogSettings::default());
     assert_eq!(again.err().unwrap().code(), "E-LOG-DAMAGED");
-    fs::remove_dir_all(disk.root().join(LOG_FOLDER)).unwrap();
+    fs::remove_dir_all(disk.root().join(LOG_DIR)).unwrap();
     assert_eq!(open(&disk).err().unwrap().code(), "E-LOG-DAMAGED");
 }
 

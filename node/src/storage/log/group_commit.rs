@@ -34,13 +34,13 @@ use crate::raft::Types;
 const WAITING_BYTES_MAX: u64 = 128 << 10;
 
 /// A `raft-log` instance behind its lock, or `None` once closed.
-type Locked<RT> = RwLock<Option<RaftLog<Types<RT>>>>;
+type LockedLog<RT> = RwLock<Option<RaftLog<Types<RT>>>>;
 
 /// A write guard on the log.
-type InUse<'a, RT> = RwLockWriteGuard<'a, Option<RaftLog<Types<RT>>>>;
+type LogWriteGuard<'a, RT> = RwLockWriteGuard<'a, Option<RaftLog<Types<RT>>>>;
 
 /// The log changes that are not yet durable.
-pub(super) struct Syncs<RT: AsyncRuntime> {
+pub(super) struct PendingSyncs<RT: AsyncRuntime> {
     /// Number of requests that the `raft-log` thread has not completed.
     under_way: usize,
     /// Bytes of appends covered by those requests.
@@ -53,7 +53,7 @@ pub(super) struct Syncs<RT: AsyncRuntime> {
     was_alone: bool,
 }
 
-impl<RT: AsyncRuntime> Default for Syncs<RT> {
+impl<RT: AsyncRuntime> Default for PendingSyncs<RT> {
     fn default() -> Self {
         Self {
             under_way: 0,
@@ -66,7 +66,7 @@ impl<RT: AsyncRuntime> Default for Syncs<RT> {
 }
 
 impl<RT: AsyncRuntime> Shared<RT> {
-    fn syncs(&self) -> MutexGuard<'_, Syncs<RT>> {
+    fn syncs(&self) -> MutexGuard<'_, PendingSyncs<RT>> {
         // Poisoning is harmless: no code under this lock panics midway.
         self.syncs.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -87,7 +87,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
     }
 
     /// Schedules an append for the next group sync.
-    pub(super) fn sync_together(
+    pub(super) fn schedule_group_sync(
         self: &Arc<Self>,
         log: &mut RaftLog<Types<RT>>,
         flushed: Flushed<RT>,
@@ -156,11 +156,14 @@ impl<RT: AsyncRuntime> Shared<RT> {
     /// Like `begin_sync`, for use after a disk read, but blocks until other readers finish. While
     /// several peers catch up, their reads overlap and each would otherwise leave the sync to the
     /// next.
-    pub(super) fn begin_sync_after_others(self: &Arc<Self>) {
+    pub(super) fn begin_sync_after_readers(self: &Arc<Self>) {
         self.begin_sync_with(|log| log.write().ok());
     }
 
-    fn begin_sync_with(self: &Arc<Self>, lock: fn(&Locked<RT>) -> Option<InUse<'_, RT>>) {
+    fn begin_sync_with(
+        self: &Arc<Self>,
+        lock: fn(&LockedLog<RT>) -> Option<LogWriteGuard<'_, RT>>,
+    ) {
         while self.is_sync_due() {
             let Some(mut log) = lock(&self.log) else { return };
             let Some(log) = log.as_mut() else { return };
@@ -180,16 +183,16 @@ pub struct Request<RT: AsyncRuntime> {
     /// Bytes of appends covered by this request.
     bytes: u64,
     /// `None` once the request has completed.
-    log: Option<Arc<dyn Requests>>,
+    log: Option<Arc<dyn InFlightRequests>>,
 }
 
 /// A log with requests in flight, with the runtime type erased.
-trait Requests: Send + Sync {
+trait InFlightRequests: Send + Sync {
     /// Records the completion of a request covering `bytes` of appends, and starts the next sync.
     fn ended(self: Arc<Self>, bytes: u64, result: &io::Result<()>);
 }
 
-impl<RT: AsyncRuntime> Requests for Shared<RT> {
+impl<RT: AsyncRuntime> InFlightRequests for Shared<RT> {
     fn ended(self: Arc<Self>, bytes: u64, result: &io::Result<()>) {
         let failed = {
             let mut syncs = self.syncs();

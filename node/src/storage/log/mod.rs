@@ -49,19 +49,19 @@ pub use self::contents::{Contents, Held};
 pub use self::durable_mark::MARK;
 pub use self::flushed::FlushTimes;
 use self::flushed::{Broken, Flushed, flush_times};
-use self::group_commit::Syncs;
+use self::group_commit::PendingSyncs;
 use self::queue::{Queue, room_in_chunk};
 use super::StorageError;
 use crate::raft::Types;
 use crate::seams::RealDisk;
 
 /// The log subdirectory of the data directory.
-pub const LOG_FOLDER: &str = "log";
+pub const LOG_DIR: &str = "log";
 
 /// Maximum number of cached entries. The cache's byte limit is reached long before this.
 const CACHE_ITEMS_MAX: usize = 4 << 20;
 /// Number of appended entries between updates of `cached_from`.
-const CACHE_LOOK_EVERY: u64 = 256;
+const CACHE_CHECK_ENTRIES: u64 = 256;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LogSettings {
@@ -90,7 +90,7 @@ struct Open<RT: AsyncRuntime>(Arc<Shared<RT>>);
 struct Shared<RT: AsyncRuntime> {
     /// `None` once closed.
     log: RwLock<Option<RaftLog<Types<RT>>>>,
-    syncs: Mutex<Syncs<RT>>,
+    syncs: Mutex<PendingSyncs<RT>>,
     /// Notified when changes become durable or fail.
     sync_ended: Notify,
     queue: Mutex<Queue<RT>>,
@@ -122,11 +122,11 @@ impl<RT: AsyncRuntime> FileLog<RT> {
     /// # Errors
     ///
     /// Returns [`StorageError::LogDamaged`] if the log is corrupt or missing, or
-    /// `StorageError::StrangeFile`, [`StorageError::LogInUse`], [`StorageError::NewerVersion`],
+    /// `StorageError::UnexpectedFile`, [`StorageError::LogInUse`], [`StorageError::NewerVersion`],
     /// [`StorageError::OlderVersion`] or [`StorageError::Io`].
     pub fn open(data: &RealDisk, settings: LogSettings) -> Result<Self, StorageError> {
         if durable_mark::read(data)?.is_none() {
-            let file = check::name(&data.root().join(LOG_FOLDER));
+            let file = check::name(&data.root().join(LOG_DIR));
             let what = "the mark beside the log is gone, and with it perhaps the log".into();
             return Err(StorageError::LogDamaged { file, at: 0, what });
         }
@@ -143,7 +143,7 @@ impl<RT: AsyncRuntime> FileLog<RT> {
     ///
     /// As for [`open`](Self::open), except for a missing log.
     pub fn open_or_create(data: &RealDisk, settings: LogSettings) -> Result<Self, StorageError> {
-        let folder = data.root().join(LOG_FOLDER);
+        let folder = data.root().join(LOG_DIR);
         let name = check::name(&folder);
         if folder.to_str().is_none() {
             // `raft-log` takes the path as a string.
@@ -191,7 +191,7 @@ impl<RT: AsyncRuntime> FileLog<RT> {
     ///
     /// See [`open`](Self::open).
     pub fn verify(data: &RealDisk) -> Result<check::Found, StorageError> {
-        let folder = data.root().join(LOG_FOLDER);
+        let folder = data.root().join(LOG_DIR);
         let config = config(&folder, LogSettings::default());
         let _lock = lock::<RT>(&config.wal, &check::name(&folder))?;
         Self::look(data, &folder, &mut |_| {})
@@ -204,7 +204,7 @@ impl<RT: AsyncRuntime> FileLog<RT> {
     ) -> Result<check::Found, StorageError> {
         let marked = durable_mark::read(data)?;
         let found = check::check::<RT>(folder, see)?;
-        must_reach(marked, &found, &check::name(folder))?;
+        check_durable_mark(marked, &found, &check::name(folder))?;
         Ok(found)
     }
 
@@ -246,9 +246,9 @@ impl<RT: AsyncRuntime> Shared<RT> {
     ) -> io::Result<T> {
         self.broken.check()?;
         if self.has_queued() {
-            self.make_changes();
+            self.apply_queued();
         }
-        let found = match &*self.log.read().map_err(|_| half_done())? {
+        let found = match &*self.log.read().map_err(|_| poisoned_error())? {
             Some(log) => look(log),
             None => Err(closed()),
         };
@@ -263,9 +263,9 @@ impl<RT: AsyncRuntime> Shared<RT> {
         change: impl FnOnce(&mut RaftLog<Types<RT>>) -> io::Result<T>,
     ) -> io::Result<T> {
         self.broken.check()?;
-        let changed = match &mut *self.log.write().map_err(|_| half_done())? {
+        let changed = match &mut *self.log.write().map_err(|_| poisoned_error())? {
             Some(log) => {
-                self.make_changes_in(log);
+                self.apply_queued_locked(log);
                 change(log)
             }
             None => Err(closed()),
@@ -298,7 +298,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
         durable_mark::write(&self.disk, durable_to)
     }
 
-    fn look_at_cache(&self, log: &RaftLog<Types<RT>>) {
+    fn update_cached_from(&self, log: &RaftLog<Types<RT>>) {
         self.cached_from.store(cached_from(log), Ordering::Relaxed);
     }
 }
@@ -318,7 +318,7 @@ impl<RT: AsyncRuntime> Drop for Open<RT> {
 }
 
 /// Returns the error for a poisoned lock.
-fn half_done() -> io::Error {
+fn poisoned_error() -> io::Error {
     io::Error::other("a change of the log was left half done by a fault of the program")
 }
 
@@ -359,7 +359,11 @@ fn lock<RT: AsyncRuntime>(
 }
 
 /// Checks that the log reaches the marked position.
-fn must_reach(marked: Option<u64>, found: &check::Found, folder: &str) -> Result<(), StorageError> {
+fn check_durable_mark(
+    marked: Option<u64>,
+    found: &check::Found,
+    folder: &str,
+) -> Result<(), StorageError> {
     let Some(marked) = marked else {
         // A crash during the first opening leaves the first record and no mark.
         if found.records <= 1 {
@@ -378,7 +382,7 @@ fn must_reach(marked: Option<u64>, found: &check::Found, folder: &str) -> Result
 /// Converts a `raft-log` error. `raft-log` rejects requests with [`io::ErrorKind::InvalidInput`].
 fn refused(folder: &str, action: &'static str, error: io::Error) -> StorageError {
     if error.kind() == io::ErrorKind::InvalidInput {
-        StorageError::LogRefused { file: folder.into(), action, what: error.to_string() }
+        StorageError::LogRejected { file: folder.into(), action, what: error.to_string() }
     } else {
         StorageError::io(action, folder)(error)
     }

@@ -17,7 +17,7 @@ use std::sync::{Arc, MutexGuard, PoisonError, TryLockError, TryLockResult};
 use openraft_rt::AsyncRuntime;
 use raft_log::RaftLog;
 
-use super::{Shared, closed, half_done};
+use super::{Shared, closed, poisoned_error};
 use crate::raft::Types;
 
 /// An upper bound on the per-entry overhead, and on the size of any change without entries.
@@ -63,7 +63,7 @@ pub(super) fn room_in_chunk<RT: AsyncRuntime>(log: &RaftLog<Types<RT>>, chunk_by
 }
 
 /// Tries to take a lock, spinning briefly.
-fn lock_soon<T>(try_lock: impl Fn() -> TryLockResult<T>) -> TryLockResult<T> {
+fn try_lock_spinning<T>(try_lock: impl Fn() -> TryLockResult<T>) -> TryLockResult<T> {
     for _ in 1..LOCK_TRIES {
         match try_lock() {
             Err(TryLockError::WouldBlock) => spin_loop(),
@@ -100,7 +100,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
         change: impl FnOnce(&Arc<Self>, &mut RaftLog<Types<RT>>) -> io::Result<()> + Send + 'static,
     ) -> io::Result<()> {
         self.broken.check()?;
-        let change = match self.change_at_once(bytes, change) {
+        let change = match self.try_change_now(bytes, change) {
             Ok(changed) => return changed,
             Err(change) => change,
         };
@@ -112,21 +112,21 @@ impl<RT: AsyncRuntime> Shared<RT> {
         };
         if !is_called {
             let shared = self.clone();
-            drop(RT::spawn_blocking(move || shared.make_changes()));
+            drop(RT::spawn_blocking(move || shared.apply_queued()));
         }
         Ok(())
     }
 
     /// Applies the change immediately, or returns it if it would block or start a new chunk.
-    fn change_at_once<F>(self: &Arc<Self>, bytes: u64, change: F) -> Result<io::Result<()>, F>
+    fn try_change_now<F>(self: &Arc<Self>, bytes: u64, change: F) -> Result<io::Result<()>, F>
     where
         F: FnOnce(&Arc<Self>, &mut RaftLog<Types<RT>>) -> io::Result<()>,
     {
         let changed = {
-            let mut log = match lock_soon(|| self.log.try_write()) {
+            let mut log = match try_lock_spinning(|| self.log.try_write()) {
                 Ok(log) => log,
                 Err(TryLockError::WouldBlock) => return Err(change),
-                Err(TryLockError::Poisoned(_)) => return Ok(Err(half_done())),
+                Err(TryLockError::Poisoned(_)) => return Ok(Err(poisoned_error())),
             };
             let room = self.room_in_chunk.load(Ordering::Relaxed);
             if room <= bytes || self.has_queued() {
@@ -143,11 +143,11 @@ impl<RT: AsyncRuntime> Shared<RT> {
     }
 
     /// Applies all queued changes. Blocks.
-    pub(super) fn make_changes(self: &Arc<Self>) {
+    pub(super) fn apply_queued(self: &Arc<Self>) {
         {
             let mut log = self.log.write().ok();
             match log.as_deref_mut().and_then(Option::as_mut) {
-                Some(log) => self.make_changes_in(log),
+                Some(log) => self.apply_queued_locked(log),
                 None => {
                     // The changes can no longer be applied. Drop them after unlocking the queue.
                     let left = take(&mut *self.queue());
@@ -159,7 +159,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
     }
 
     /// Applies all queued changes, for a caller that already holds the lock.
-    pub(super) fn make_changes_in(self: &Arc<Self>, log: &mut RaftLog<Types<RT>>) {
+    pub(super) fn apply_queued_locked(self: &Arc<Self>, log: &mut RaftLog<Types<RT>>) {
         let mut has_changed = false;
         while let Some(change) = self.next_change() {
             has_changed = true;
@@ -188,7 +188,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
         T: Send + 'static,
     {
         self.broken.check()?;
-        match self.look_at_once(look) {
+        match self.try_read_now(look) {
             Ok(found) => found,
             Err(look) => {
                 let shared = self.clone();
@@ -198,15 +198,15 @@ impl<RT: AsyncRuntime> Shared<RT> {
     }
 
     /// Runs `look` immediately, or returns it if it would block.
-    fn look_at_once<T, F>(self: &Arc<Self>, look: F) -> Result<io::Result<T>, F>
+    fn try_read_now<T, F>(self: &Arc<Self>, look: F) -> Result<io::Result<T>, F>
     where
         F: FnOnce(&RaftLog<Types<RT>>) -> io::Result<T>,
     {
         let found = {
-            let log = match lock_soon(|| self.log.try_read()) {
+            let log = match try_lock_spinning(|| self.log.try_read()) {
                 Ok(log) => log,
                 Err(TryLockError::WouldBlock) => return Err(look),
-                Err(TryLockError::Poisoned(_)) => return Ok(Err(half_done())),
+                Err(TryLockError::Poisoned(_)) => return Ok(Err(poisoned_error())),
             };
             if self.has_queued() {
                 return Err(look);

@@ -18,7 +18,7 @@ use raft_log::api::raft_log_writer::RaftLogWriter;
 use super::codec::{StoredLogId, StoredPayload, StoredVote, file_bytes, payload_bytes};
 use super::flushed::Flushed;
 use super::queue::RECORD_BYTES;
-use super::{CACHE_LOOK_EVERY, FileLog, Shared, check, refused};
+use super::{CACHE_CHECK_ENTRIES, FileLog, Shared, check, refused};
 use crate::raft::{Entry, LogId, Types, Vote};
 
 /// Bytes of entries per message to a peer. The last entry may exceed the limit.
@@ -38,7 +38,7 @@ fn read<RT: AsyncRuntime>(
         if let Some(before) = entries.last()
             && before.log_id.index + 1 != log_id.index
         {
-            return Err(gap(before.log_id.index + 1, log_id));
+            return Err(gap_error(before.log_id.index + 1, log_id));
         }
         bytes += payload_bytes(&payload);
         entries.push(Entry { log_id, payload });
@@ -49,7 +49,7 @@ fn read<RT: AsyncRuntime>(
     Ok(entries)
 }
 
-fn gap(expected: u64, found: LogId) -> io::Error {
+fn gap_error(expected: u64, found: LogId) -> io::Error {
     let what = format!("there is no entry {expected}; the next one is {found}");
     io::Error::new(io::ErrorKind::InvalidData, what)
 }
@@ -84,7 +84,7 @@ impl<RT: AsyncRuntime> FileLog<RT> {
         let shared = self.shared.clone();
         let from_disk = move || {
             let found = shared.read(look);
-            shared.begin_sync_after_others();
+            shared.begin_sync_after_readers();
             found
         };
         RT::spawn_blocking(from_disk).await?
@@ -103,7 +103,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
     }
 
     /// Applies a change and waits until it is durable.
-    async fn durably<F>(self: &Arc<Self>, action: &'static str, change: F) -> io::Result<()>
+    async fn change_durably<F>(self: &Arc<Self>, action: &'static str, change: F) -> io::Result<()>
     where
         F: FnOnce(&mut RaftLog<Types<RT>>) -> io::Result<()> + Send + 'static,
     {
@@ -162,7 +162,7 @@ impl<RT: AsyncRuntime> RaftLogReader<Types<RT>> for FileLog<RT> {
                         // Leading entries may have been purged, but later batches must be
                         // contiguous.
                         if from != first && begin.index != from {
-                            return Some((vec![Err(gap(from, begin))], None));
+                            return Some((vec![Err(gap_error(from, begin))], None));
                         }
                         Some((entries.into_iter().map(Ok).collect(), Some(last.index + 1)))
                     }
@@ -203,7 +203,7 @@ impl<RT: AsyncRuntime> RaftLogStorage<Types<RT>> for FileLog<RT> {
     /// The vote is durable on return.
     async fn save_vote(&mut self, vote: &Vote) -> io::Result<()> {
         let vote = StoredVote(*vote);
-        self.shared.durably("save a vote", move |log| log.save_vote(vote).map(drop)).await
+        self.shared.change_durably("save a vote", move |log| log.save_vote(vote).map(drop)).await
     }
 
     /// The value is persisted with the next change. A crash may leave an older value, which Raft
@@ -248,10 +248,10 @@ impl<RT: AsyncRuntime> RaftLogStorage<Types<RT>> for FileLog<RT> {
                 .into_iter()
                 .map(|entry| (StoredLogId(entry.log_id), StoredPayload(entry.payload)));
             RaftLogWriter::append(log, entries).map_err(failed)?;
-            shared.sync_together(log, callback, bytes).map_err(failed)?;
+            shared.schedule_group_sync(log, callback, bytes).map_err(failed)?;
             let after = log.log_state().last().map_or(0, |last| last.0.index);
-            if before / CACHE_LOOK_EVERY != after / CACHE_LOOK_EVERY {
-                shared.look_at_cache(log);
+            if before / CACHE_CHECK_ENTRIES != after / CACHE_CHECK_ENTRIES {
+                shared.update_cached_from(log);
             }
             Ok(())
         })
@@ -266,7 +266,7 @@ impl<RT: AsyncRuntime> RaftLogStorage<Types<RT>> for FileLog<RT> {
             }
             Ok(())
         };
-        self.shared.durably("truncate", truncate).await
+        self.shared.change_durably("truncate", truncate).await
     }
 
     /// Purges the log and starts a sync. The purge becomes durable before any later change, after

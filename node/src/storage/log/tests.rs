@@ -65,17 +65,17 @@ pub(super) fn new_disk() -> (tempfile::TempDir, RealDisk) {
 /// Copies the disk in its current state, simulating a crash.
 pub(super) fn crashed(disk: &RealDisk) -> (tempfile::TempDir, RealDisk) {
     let (folder, copy) = new_disk();
-    fs::create_dir_all(folder.path().join(LOG_FOLDER)).unwrap();
+    fs::create_dir_all(folder.path().join(LOG_DIR)).unwrap();
     fs::copy(disk.root().join("log-mark"), folder.path().join("log-mark")).unwrap();
     for path in chunk_files(disk) {
         let name = path.file_name().unwrap();
-        fs::copy(&path, folder.path().join(LOG_FOLDER).join(name)).unwrap();
+        fs::copy(&path, folder.path().join(LOG_DIR).join(name)).unwrap();
     }
     (folder, copy)
 }
 
 pub(super) fn chunk_files(disk: &RealDisk) -> Vec<PathBuf> {
-    let files = fs::read_dir(disk.root().join(LOG_FOLDER)).unwrap();
+    let files = fs::read_dir(disk.root().join(LOG_DIR)).unwrap();
     let mut files: Vec<_> = files
         .map(|file| file.unwrap().path())
         .filter(|path| path.extension().is_some_and(|e| e == "wal"))

@@ -59,14 +59,14 @@ impl Expiry {
             By::Time => contacts.min(audit).min(counters),
             By::Principal(_) => contacts.min(audit),
             By::Audit => audit,
-            By::States(_) | By::Tally { .. } | By::LateTally { .. } => counters,
+            By::States(_) | By::Tally { .. } | By::LateStats { .. } => counters,
             By::Contact(_)
             | By::Passages(_)
             | By::Queue(_)
             | By::Agent(_)
             | By::Customer(_)
             | By::Customers(_)
-            | By::OfferedInVain(_)
+            | By::FailedOffer(_)
             | By::Site(_)
             | By::Marked(..)
             | By::LateContacts => contacts,
@@ -84,7 +84,7 @@ impl Expiry {
 
     /// Returns whether this expiry may delete more records between `oldest` and `newest` than
     /// `done` did.
-    pub(super) fn takes_more(&self, done: &Self, oldest: LogTime, newest: LogTime) -> bool {
+    pub(super) fn can_delete_more(&self, done: &Self, oldest: LogTime, newest: LogTime) -> bool {
         let kinds = [
             (self.contacts, done.contacts),
             (self.audit, done.audit),

@@ -6,13 +6,13 @@ use std::sync::PoisonError;
 use acd::ids::ContactId;
 use acd::time::LogTime;
 
-use super::index::{By, PLACE_IN_LOG_BYTES, first_at, place_in_log};
+use super::index::{By, LOG_POSITION_BYTES, first_position_at, place_in_log};
 use super::{LoggedRecord, PAGE_MAX, RecordStore};
 use crate::storage::StorageError;
 
 /// The direction of a search.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Order {
+enum SearchOrder {
     OldestFirst,
     NewestFirst,
 }
@@ -101,7 +101,7 @@ impl RecordStore {
     /// [`StorageError::BadCursor`], [`StorageError::SegmentDamaged`], [`StorageError::Index`] or
     /// [`StorageError::Io`].
     pub fn find(&self, query: &Query) -> Result<Page, StorageError> {
-        self.look_up(query, Order::OldestFirst, Err)
+        self.look_up(query, SearchOrder::OldestFirst, Err)
     }
 
     /// Like [`find`](Self::find), but newest first.
@@ -109,8 +109,8 @@ impl RecordStore {
     /// # Errors
     ///
     /// See [`find`](Self::find).
-    pub fn find_back(&self, query: &Query) -> Result<Page, StorageError> {
-        self.look_up(query, Order::NewestFirst, Err)
+    pub fn find_newest_first(&self, query: &Query) -> Result<Page, StorageError> {
+        self.look_up(query, SearchOrder::NewestFirst, Err)
     }
 
     /// Like [`find`](Self::find), but logs and skips corrupt records. Also returns `true` if none
@@ -119,9 +119,9 @@ impl RecordStore {
     /// # Errors
     ///
     /// As for [`find`](Self::find), except for [`StorageError::SegmentDamaged`].
-    pub fn find_undamaged(&self, query: &Query) -> Result<(Page, bool), StorageError> {
+    pub fn find_skipping_corrupt(&self, query: &Query) -> Result<(Page, bool), StorageError> {
         let mut is_whole = true;
-        let page = self.look_up(query, Order::OldestFirst, |error| match error {
+        let page = self.look_up(query, SearchOrder::OldestFirst, |error| match error {
             StorageError::SegmentDamaged { .. } => {
                 tracing::warn!(%error, "a record is left out");
                 is_whole = false;
@@ -134,20 +134,20 @@ impl RecordStore {
 
     /// Returns the earliest time to search. This skips the keys of expired records, which remain in
     /// the index and would otherwise be read one by one.
-    fn earliest(&self, query: &Query, order: Order) -> LogTime {
+    fn earliest(&self, query: &Query, order: SearchOrder) -> LogTime {
         let oldest = || self.segments.oldest(&query.by).max(query.from);
         match query.by {
             // These lookups are frequent and match few keys.
             By::Contact(_) | By::Passages(_) | By::Customer(_) => query.from,
             // The cursor is already past the expired keys.
-            _ if query.after.is_some() && order == Order::OldestFirst => query.from,
+            _ if query.after.is_some() && order == SearchOrder::OldestFirst => query.from,
             // These never match history chunks, which can outlive the cutoff, so expired records
             // still on disk can be skipped too.
             By::Principal(_)
             | By::Audit
             | By::States(_)
             | By::Tally { .. }
-            | By::LateTally { .. } => oldest().max(self.expiry().of(&query.by)),
+            | By::LateStats { .. } => oldest().max(self.expiry().of(&query.by)),
             _ => oldest(),
         }
     }
@@ -155,7 +155,7 @@ impl RecordStore {
     fn look_up(
         &self,
         query: &Query,
-        order: Order,
+        order: SearchOrder,
         mut unreadable: impl FnMut(StorageError) -> Result<(), StorageError>,
     ) -> Result<Page, StorageError> {
         let By::Customers(names) = &query.by else {
@@ -166,26 +166,26 @@ impl RecordStore {
             let query = Query { by: By::Customer(name.clone()), ..query.clone() };
             pages.push(self.look_up_one(&query, order, &mut unreadable)?);
         }
-        Ok(merged(pages, order, query.limit.clamp(1, PAGE_MAX)))
+        Ok(merge_pages(pages, order, query.limit.clamp(1, PAGE_MAX)))
     }
 
     fn look_up_one(
         &self,
         query: &Query,
-        order: Order,
+        order: SearchOrder,
         mut unreadable: impl FnMut(StorageError) -> Result<(), StorageError>,
     ) -> Result<Page, StorageError> {
         let _unchanged = self.replaced.read().unwrap_or_else(PoisonError::into_inner);
         let prefix = query.by.prefix();
         let key = |at: &[u8]| [&prefix[..], at].concat();
         // These bounds are prefixes of the keys at those times, so they sort before them.
-        let mut after = key(&first_at(self.earliest(query, order))[..8]);
-        let mut to = key(&first_at(query.to)[..8]);
+        let mut after = key(&first_position_at(self.earliest(query, order))[..8]);
+        let mut to = key(&first_position_at(query.to)[..8]);
         if let Some(cursor) = &query.after {
             let cursor = key(&parse_cursor(cursor)?);
             match order {
-                Order::OldestFirst => after = after.max(cursor),
-                Order::NewestFirst => to = to.min(cursor),
+                SearchOrder::OldestFirst => after = after.max(cursor),
+                SearchOrder::NewestFirst => to = to.min(cursor),
             }
         }
         let limit = query.limit.clamp(1, PAGE_MAX);
@@ -197,21 +197,23 @@ impl RecordStore {
         while records.len() < limit {
             let wanted = limit - records.len() + 1;
             let found = match order {
-                Order::OldestFirst => self.scan(&after, &to, wanted)?,
-                Order::NewestFirst => self.search(|index| index.scan_back(&after, &to, wanted))?,
+                SearchOrder::OldestFirst => self.scan(&after, &to, wanted)?,
+                SearchOrder::NewestFirst => {
+                    self.search(|index| index.scan_back(&after, &to, wanted))?
+                }
             };
             let more = found.len() == wanted;
             // Continue from the last key.
             let last = match order {
-                Order::OldestFirst => &mut after,
-                Order::NewestFirst => &mut to,
+                SearchOrder::OldestFirst => &mut after,
+                SearchOrder::NewestFirst => &mut to,
             };
             for (key, place) in found.into_iter().take(wanted - 1) {
                 // The record may have expired meanwhile.
                 match self.segments.one(place.segment, place.offset) {
                     Ok(record) => records.extend(record.filter(|record| !expiry.is_over(record))),
                     Err(error) => {
-                        self.note_damage(place.segment, &error);
+                        self.record_corruption(place.segment, &error);
                         unreadable(error)?;
                     }
                 }
@@ -227,21 +229,21 @@ impl RecordStore {
 }
 
 /// Merges several pages into one without duplicates, up to the point that all of them cover.
-fn merged(pages: Vec<Page>, order: Order, limit: usize) -> Page {
+fn merge_pages(pages: Vec<Page>, order: SearchOrder, limit: usize) -> Page {
     // Cursors sort in record order.
     let ends = pages.iter().filter_map(|page| page.next.clone());
-    let end = if order == Order::OldestFirst { ends.min() } else { ends.max() };
+    let end = if order == SearchOrder::OldestFirst { ends.min() } else { ends.max() };
     let is_before_end = |record: &LoggedRecord| {
         end.as_ref().is_none_or(|end| match order {
-            Order::OldestFirst => cursor_of(record) <= *end,
-            Order::NewestFirst => cursor_of(record) >= *end,
+            SearchOrder::OldestFirst => cursor_of(record) <= *end,
+            SearchOrder::NewestFirst => cursor_of(record) >= *end,
         })
     };
     let records = pages.into_iter().flat_map(|page| page.records);
     let mut records: Vec<_> = records.filter(is_before_end).collect();
     records.sort_by_key(place_in_log);
     records.dedup_by_key(|record| place_in_log(record));
-    if order == Order::NewestFirst {
+    if order == SearchOrder::NewestFirst {
         records.reverse();
     }
     if records.len() <= limit {
@@ -259,7 +261,7 @@ pub(crate) fn cursor_of(record: &LoggedRecord) -> String {
 
 /// Returns the cursor of a page that ends just before `time`.
 pub(crate) fn cursor_at(time: LogTime) -> String {
-    cursor(&first_at(time))
+    cursor(&first_position_at(time))
 }
 
 #[cfg(test)]
@@ -279,10 +281,10 @@ fn cursor(place: &[u8]) -> String {
     text
 }
 
-fn parse_cursor(text: &str) -> Result<[u8; PLACE_IN_LOG_BYTES], StorageError> {
+fn parse_cursor(text: &str) -> Result<[u8; LOG_POSITION_BYTES], StorageError> {
     let bad = || StorageError::BadCursor { what: text.escape_debug().take(64).collect() };
-    let mut place = [0; PLACE_IN_LOG_BYTES];
-    if text.len() != 2 * PLACE_IN_LOG_BYTES || !text.is_ascii() {
+    let mut place = [0; LOG_POSITION_BYTES];
+    if text.len() != 2 * LOG_POSITION_BYTES || !text.is_ascii() {
         return Err(bad());
     }
     for (at, byte) in place.iter_mut().enumerate() {

@@ -69,7 +69,7 @@ pub(super) type Forgetting = Progress<Walk>;
 /// deleted before sending its records.
 pub(super) struct Walk {
     whom: Forgotten,
-    part: Part,
+    part: RecordErasurePhase,
     /// The segments remaining in the current phase.
     left: Vec<u64>,
     /// The contacts of erased customers, each with the period of its amendments, since contact ids
@@ -84,7 +84,7 @@ pub(super) struct Walk {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Part {
+enum RecordErasurePhase {
     Find,
     Amendments,
     Records,
@@ -118,11 +118,11 @@ impl Walk {
     /// Returns whether the current phase deletes this record.
     fn deletes(&self, logged: &LoggedRecord) -> bool {
         match &logged.record {
-            Record::Amendment(amendment) if self.part == Part::Amendments => {
+            Record::Amendment(amendment) if self.part == RecordErasurePhase::Amendments => {
                 let period = self.gone.get(&amendment.contact);
                 period.is_some_and(|Period { from, to }| (*from..=*to).contains(&logged.stamp))
             }
-            Record::Contact(contact) if self.part == Part::Records => {
+            Record::Contact(contact) if self.part == RecordErasurePhase::Records => {
                 self.whom.has(logged.index, contact)
             }
             _ => false,
@@ -137,7 +137,7 @@ impl RecordStore {
     }
 
     /// Returns whether all records of erased customers have been deleted on this node.
-    pub fn has_forgotten(&self, whom: &Forgotten) -> bool {
+    pub fn is_erasure_complete(&self, whom: &Forgotten) -> bool {
         self.forgetting().done >= whom.newest()
     }
 
@@ -170,7 +170,7 @@ impl RecordStore {
             let is_whole = self.missing().is_empty() && self.unread().is_empty();
             progress.walk = Some(Walk {
                 whom: whom.clone(),
-                part: Part::Find,
+                part: RecordErasurePhase::Find,
                 left,
                 gone: BTreeMap::new(),
                 named_in: Vec::new(),
@@ -180,7 +180,7 @@ impl RecordStore {
         }
         let Some(walk) = &mut progress.walk else { return Ok(false) };
         if let Some(segment) = walk.left.last().copied() {
-            self.forget_in(segment, walk)?;
+            self.erase_in_segment(segment, walk)?;
             walk.left.pop();
             return Ok(true);
         }
@@ -188,13 +188,15 @@ impl RecordStore {
             walk.add(contact, period);
         }
         match (walk.part, walk.gone.values().map(|period| period.from).min()) {
-            (Part::Find, Some(first)) => {
-                (walk.part, walk.left) = (Part::Amendments, self.segments.since(first));
+            (RecordErasurePhase::Find, Some(first)) => {
+                (walk.part, walk.left) =
+                    (RecordErasurePhase::Amendments, self.segments.since(first));
             }
-            (Part::Amendments, _) => {
-                (walk.part, walk.left) = (Part::Records, std::mem::take(&mut walk.named_in));
+            (RecordErasurePhase::Amendments, _) => {
+                (walk.part, walk.left) =
+                    (RecordErasurePhase::Records, std::mem::take(&mut walk.named_in));
             }
-            (Part::Find, None) | (Part::Records, _) => {
+            (RecordErasurePhase::Find, None) | (RecordErasurePhase::Records, _) => {
                 // The index holds hashes of customer names, which are easy to brute-force. Always
                 // shed, because a scan interrupted here finds no contacts when it restarts.
                 if self.index.shed()? {
@@ -220,7 +222,7 @@ impl RecordStore {
     }
 
     /// Runs the scan's current phase on one segment.
-    fn forget_in(&self, segment: u64, walk: &mut Walk) -> Result<(), StorageError> {
+    fn erase_in_segment(&self, segment: u64, walk: &mut Walk) -> Result<(), StorageError> {
         let placed = match self.segments.all(segment) {
             Ok((_, placed)) => placed,
             Err(error) => {
@@ -234,7 +236,7 @@ impl RecordStore {
             }
         };
         let mut kept: Vec<_> = placed.into_iter().map(|placed| placed.record).collect();
-        if walk.part == Part::Find {
+        if walk.part == RecordErasurePhase::Find {
             walk.find(segment, &kept);
             return Ok(());
         }

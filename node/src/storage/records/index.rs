@@ -23,7 +23,7 @@ use data_encoding::HEXLOWER;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::keys::{Keys, Numbers, key_of};
-use super::marks::{Among, Mark};
+use super::marks::{Mark, MarkScope};
 use super::segments::{LoggedRecord, SegmentIdentity};
 use crate::storage::StorageError;
 
@@ -54,16 +54,16 @@ pub enum By {
     /// The contacts of a customer who may be recorded under any of these names.
     Customers(Vec<String>),
     /// Contacts that were unsuccessfully offered to an agent.
-    OfferedInVain(AgentId),
+    FailedOffer(AgentId),
     /// Contacts attributed to a site by
     /// [`ContactRecord::sites`](acd::record::ContactRecord::sites).
     Site(SiteId),
     /// Contacts with a mark, within the given scope.
-    Marked(Mark, Among),
+    Marked(Mark, MarkScope),
     /// Contacts whose records are [late](acd::report::LATE_AFTER).
     LateContacts,
     /// Late interval statistics, by agent or by queue and site.
-    LateTally {
+    LateStats {
         agents: bool,
     },
 }
@@ -78,11 +78,11 @@ mod kind {
     pub(super) const PRINCIPAL: u8 = 5;
     pub(super) const AUDIT: u8 = 6;
     pub(super) const STATES: u8 = 7;
-    pub(super) const TALLY: u8 = 8;
+    pub(super) const STATS: u8 = 8;
     // 9 is reserved: older files use it for customers as written by the ingress.
     pub(super) const VISIT: u8 = 10;
     pub(super) const LATE: u8 = 11;
-    pub(super) const OFFERED_IN_VAIN: u8 = 12;
+    pub(super) const FAILED_OFFER: u8 = 12;
     // 13 is reserved: older files use it for outcomes.
     pub(super) const SITE: u8 = 14;
     pub(super) const MARK: u8 = 15;
@@ -98,11 +98,11 @@ pub(super) const KINDS: u32 = 1 << kind::TIME
     | 1 << kind::PRINCIPAL
     | 1 << kind::AUDIT
     | 1 << kind::STATES
-    | 1 << kind::TALLY
+    | 1 << kind::STATS
     | 1 << kind::CUSTOMER
     | 1 << kind::VISIT
     | 1 << kind::LATE
-    | 1 << kind::OFFERED_IN_VAIN
+    | 1 << kind::FAILED_OFFER
     | 1 << kind::SITE
     | 1 << kind::MARK;
 
@@ -184,7 +184,7 @@ pub trait RecordIndex: Send + Sync + 'static {
 }
 
 /// Length of the part of a key that follows the name.
-pub(super) const PLACE_IN_LOG_BYTES: usize = 20;
+pub(super) const LOG_POSITION_BYTES: usize = 20;
 
 impl By {
     pub(super) fn prefix(&self) -> Vec<u8> {
@@ -193,7 +193,7 @@ impl By {
             Self::Time => (kind::TIME, ""),
             Self::Contact(id) => (kind::CONTACT, id.as_str()),
             Self::Passages(id) => {
-                text = passages_of(id);
+                text = history_key_name(id);
                 (kind::CONTACT, text.as_str())
             }
             Self::Queue(id) => (kind::QUEUE, id.as_str()),
@@ -201,14 +201,14 @@ impl By {
             Self::States(id) => (kind::STATES, id.as_str()),
             Self::Principal(id) => (kind::PRINCIPAL, id.as_str()),
             Self::Audit => (kind::AUDIT, ""),
-            Self::Tally { agents } => (kind::TALLY, tally(*agents)),
+            Self::Tally { agents } => (kind::STATS, stats_key_name(*agents)),
             Self::Customer(customer) => {
-                text = hashed(customer);
+                text = hash_customer(customer);
                 (kind::CUSTOMER, text.as_str())
             }
             // Only the kind matters, since each name is searched separately.
             Self::Customers(_) => (kind::CUSTOMER, ""),
-            Self::OfferedInVain(id) => (kind::OFFERED_IN_VAIN, id.as_str()),
+            Self::FailedOffer(id) => (kind::FAILED_OFFER, id.as_str()),
             Self::Site(id) => (kind::SITE, id.as_str()),
             Self::Marked(mark, among) => {
                 mark.push_name(&mut text);
@@ -216,7 +216,7 @@ impl By {
                 (kind::MARK, text.as_str())
             }
             Self::LateContacts => (kind::LATE, LATE_CONTACTS),
-            Self::LateTally { agents } => (kind::LATE, tally(*agents)),
+            Self::LateStats { agents } => (kind::LATE, stats_key_name(*agents)),
         };
         let mut prefix = Vec::with_capacity(name.len() + 2);
         push_prefix(&mut prefix, kind, name);
@@ -227,9 +227,9 @@ impl By {
     /// or it would match far too many.
     pub(super) fn wider(&self) -> Option<Self> {
         match self {
-            Self::Marked(_, Among::Queue(queue)) => Some(Self::Queue(queue.clone())),
-            Self::Marked(_, Among::Site(site)) => Some(Self::Site(site.clone())),
-            Self::Marked(_, Among::All) | Self::Site(_) | Self::OfferedInVain(_) => {
+            Self::Marked(_, MarkScope::Queue(queue)) => Some(Self::Queue(queue.clone())),
+            Self::Marked(_, MarkScope::Site(site)) => Some(Self::Site(site.clone())),
+            Self::Marked(_, MarkScope::All) | Self::Site(_) | Self::FailedOffer(_) => {
                 Some(Self::Time)
             }
             _ => None,
@@ -241,19 +241,19 @@ impl By {
 pub(super) const VISITS: u8 = kind::VISIT;
 
 /// Returns the key prefix for visits to a queue.
-pub(super) fn visits_to(queue: &QueueId) -> Vec<u8> {
+pub(super) fn visit_key_prefix(queue: &QueueId) -> Vec<u8> {
     let mut prefix = Vec::new();
     push_prefix(&mut prefix, kind::VISIT, queue.as_str());
     prefix
 }
 
-fn tally(agents: bool) -> &'static str {
+fn stats_key_name(agents: bool) -> &'static str {
     if agents { "agents" } else { "" }
 }
 
 /// Returns the key name for a contact's history chunks. It cannot collide, as contact ids contain
 /// no spaces.
-fn passages_of(contact: &ContactId) -> String {
+fn history_key_name(contact: &ContactId) -> String {
     format!("{contact} passages")
 }
 
@@ -263,7 +263,7 @@ const LATE_CONTACTS: &str = "contacts";
 /// Hashes a customer name for use in keys, because merged files retain keys after their records are
 /// deleted, until they are [shed](RecordIndex::shed). Readers must verify the customer in the
 /// record.
-fn hashed(customer: &str) -> String {
+fn hash_customer(customer: &str) -> String {
     HEXLOWER.encode(&xxh3_64(customer.as_bytes()).to_be_bytes())
 }
 
@@ -275,13 +275,13 @@ pub(super) fn push_prefix(bytes: &mut Vec<u8>, kind: u8, name: &str) {
 }
 
 /// Encodes a record's timestamp, index and ordinal so that they sort by time.
-pub(super) fn place_in_log(record: &LoggedRecord) -> [u8; PLACE_IN_LOG_BYTES] {
-    place_of(&[record.stamp.0, record.index, record.ordinal.into(), 0])
+pub(super) fn place_in_log(record: &LoggedRecord) -> [u8; LOG_POSITION_BYTES] {
+    encode_position(&[record.stamp.0, record.index, record.ordinal.into(), 0])
 }
 
 /// Like `place_in_log`, from the numbers of a key.
-pub(super) fn place_of([stamp, index, ordinal, _]: &Numbers) -> [u8; PLACE_IN_LOG_BYTES] {
-    let mut bytes = [0; PLACE_IN_LOG_BYTES];
+pub(super) fn encode_position([stamp, index, ordinal, _]: &Numbers) -> [u8; LOG_POSITION_BYTES] {
+    let mut bytes = [0; LOG_POSITION_BYTES];
     bytes[..8].copy_from_slice(&stamp.to_be_bytes());
     bytes[8..16].copy_from_slice(&index.to_be_bytes());
     bytes[16..].copy_from_slice(&(*ordinal as u32).to_be_bytes());
@@ -289,8 +289,8 @@ pub(super) fn place_of([stamp, index, ordinal, _]: &Numbers) -> [u8; PLACE_IN_LO
 }
 
 /// Returns the lowest encoded position at `time`.
-pub(super) fn first_at(time: LogTime) -> [u8; PLACE_IN_LOG_BYTES] {
-    place_of(&[time.0, 0, 0, 0])
+pub(super) fn first_position_at(time: LogTime) -> [u8; LOG_POSITION_BYTES] {
+    encode_position(&[time.0, 0, 0, 0])
 }
 
 impl Keys {
@@ -313,15 +313,15 @@ impl Keys {
             }
             Record::Amendment(amendment) => match &amendment.what {
                 Amended::Passage(passage) => {
-                    self.push_own(kind::CONTACT, &passages_of(&amendment.contact));
-                    add_passage(passage, *stamp, |kind, name| self.push(kind, name));
+                    self.push_uninterned(kind::CONTACT, &history_key_name(&amendment.contact));
+                    add_history_chunk(passage, *stamp, |kind, name| self.push(kind, name));
                 }
-                _ => self.push_own(kind::CONTACT, amendment.contact.as_str()),
+                _ => self.push_uninterned(kind::CONTACT, amendment.contact.as_str()),
             },
             Record::Agent(state) => self.push(kind::STATES, state.agent.as_str()),
             Record::Tally(written) => {
-                let name = tally(written.is_of_agents());
-                self.push(kind::TALLY, name);
+                let name = stats_key_name(written.is_of_agents());
+                self.push(kind::STATS, name);
                 if written.is_late(*stamp) {
                     self.push(kind::LATE, name);
                 }
@@ -330,13 +330,15 @@ impl Keys {
     }
 
     fn add_contact(&mut self, contact: &ContactRecord, is_visit: bool, is_late: bool) {
-        self.push_own(kind::CONTACT, contact.contact.as_str());
+        self.push_uninterned(kind::CONTACT, contact.contact.as_str());
         let customers = contact.customers();
-        customers.iter().for_each(|customer| self.push_own(kind::CUSTOMER, &hashed(customer)));
+        customers
+            .iter()
+            .for_each(|customer| self.push_uninterned(kind::CUSTOMER, &hash_customer(customer)));
         let agents = contact.agents().into_iter();
         agents.for_each(|agent| self.push(kind::AGENT, agent.as_str()));
         let in_vain = contact.offered_in_vain().into_iter();
-        in_vain.for_each(|agent| self.push(kind::OFFERED_IN_VAIN, agent.as_str()));
+        in_vain.for_each(|agent| self.push(kind::FAILED_OFFER, agent.as_str()));
 
         let (queues, sites, marks) = (contact.queues(), contact.sites(), Mark::all_of(contact));
         let describe = |bytes: &mut Vec<u8>| {
@@ -357,7 +359,7 @@ impl Keys {
                 }
             }
             sites.iter().for_each(|site| add(kind::SITE, site.as_str()));
-            add_marks(&marks, &Among::all_of(&queues, &sites), &mut *add);
+            add_marks(&marks, &MarkScope::all_of(&queues, &sites), &mut *add);
             if is_late {
                 add(kind::LATE, LATE_CONTACTS);
             }
@@ -365,7 +367,7 @@ impl Keys {
     }
 }
 
-fn add_marks(marks: &[Mark], among: &[Among], mut add: impl FnMut(u8, &str)) {
+fn add_marks(marks: &[Mark], among: &[MarkScope], mut add: impl FnMut(u8, &str)) {
     let mut name = String::new();
     for mark in marks {
         name.clear();
@@ -380,7 +382,7 @@ fn add_marks(marks: &[Mark], among: &[Among], mut add: impl FnMut(u8, &str)) {
 }
 
 /// Adds the keys that let reports find a contact whose history chunk contributes to a metric.
-fn add_passage(passage: &Passage, recorded: LogTime, mut add: impl FnMut(u8, &str)) {
+fn add_history_chunk(passage: &Passage, recorded: LogTime, mut add: impl FnMut(u8, &str)) {
     if passage.is_question {
         return;
     }
@@ -389,8 +391,8 @@ fn add_passage(passage: &Passage, recorded: LogTime, mut add: impl FnMut(u8, &st
     sites.iter().for_each(|site| add(kind::SITE, site.as_str()));
     passage.agents().into_iter().for_each(|agent| add(kind::AGENT, agent.as_str()));
     let in_vain = passage.offered_in_vain().into_iter();
-    in_vain.for_each(|agent| add(kind::OFFERED_IN_VAIN, agent.as_str()));
-    add_marks(&Mark::all_of_passage(passage), &Among::all_of(&queues, &sites), &mut add);
+    in_vain.for_each(|agent| add(kind::FAILED_OFFER, agent.as_str()));
+    add_marks(&Mark::for_history_chunk(passage), &MarkScope::all_of(&queues, &sites), &mut add);
     if passage.is_late(recorded) {
         add(kind::LATE, LATE_CONTACTS);
     }

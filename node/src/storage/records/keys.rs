@@ -13,7 +13,7 @@ use std::slice;
 use hashbrown::HashTable;
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::index::{PLACE_IN_LOG_BYTES, VISITS, place_of, push_prefix};
+use super::index::{LOG_POSITION_BYTES, VISITS, encode_position, push_prefix};
 use crate::storage::StorageError;
 
 /// The numbers that follow a key's name: timestamp, log index and ordinal. The fourth is the
@@ -23,34 +23,34 @@ pub(super) type Numbers = [u64; 4];
 /// Exclusive upper bound on key kinds, each of which is a bit in [`KINDS`](super::index::KINDS).
 const KINDS_MAX: usize = 32;
 /// Length of the name prefix that is compared as a single integer.
-const FIRST_BYTES: usize = size_of::<u128>();
-/// Expected new names per record (contact and customer). `NEW_BYTES` is their expected size.
-const NEW_NAMES: usize = 2;
-const NEW_BYTES: usize = 64;
+const NAME_PREFIX_BYTES: usize = size_of::<u128>();
+/// Expected new names per record (contact and customer). `NEW_BYTES_PER_RECORD` is their expected size.
+const NEW_NAMES_PER_RECORD: usize = 2;
+const NEW_BYTES_PER_RECORD: usize = 64;
 /// Expected names and groups per record: contact, customer, agent and one group.
-const NAMED: usize = 4;
+const NAME_REFS_PER_RECORD: usize = 4;
 
 #[derive(Default)]
 pub struct Keys {
-    names: Texts,
+    names: Interner,
     /// The shared attributes that identify each group of names.
-    groups: Texts,
+    groups: Interner,
     /// The names in each group.
     members: Vec<Vec<u32>>,
-    records: Vec<Place>,
+    records: Vec<RecordPlace>,
     /// Each record's names and groups, paired with the record's position.
-    named: Vec<(Named, u32)>,
+    named: Vec<(NameRef, u32)>,
 }
 
 /// The id of a name or a group.
 #[derive(Clone, Copy)]
-enum Named {
+enum NameRef {
     Name(u32),
     Group(u32),
 }
 
 #[derive(Clone, Copy)]
-struct Place {
+struct RecordPlace {
     numbers: Numbers,
     /// The value that visit keys store instead of the offset.
     visit: u64,
@@ -58,43 +58,43 @@ struct Place {
 
 impl Keys {
     /// Creates a collection with capacity for the keys of `records` records.
-    pub(super) fn with_room(records: usize) -> Self {
+    pub(super) fn with_record_capacity(records: usize) -> Self {
         let mut keys = Self::default();
-        keys.names.bytes.reserve(records * NEW_BYTES);
-        keys.names.ends.reserve(records * NEW_NAMES);
+        keys.names.bytes.reserve(records * NEW_BYTES_PER_RECORD);
+        keys.names.ends.reserve(records * NEW_NAMES_PER_RECORD);
         keys.records.reserve(records);
-        keys.named.reserve(records * NAMED);
+        keys.named.reserve(records * NAME_REFS_PER_RECORD);
         keys
     }
 
     /// Starts a record. Subsequent keys belong to it.
     pub(super) fn begin(&mut self, numbers: Numbers, visit: u64) {
-        self.records.push(Place { numbers, visit });
+        self.records.push(RecordPlace { numbers, visit });
     }
 
     /// Adds `bytes` to the offset of every record.
-    pub(super) fn move_records(&mut self, bytes: u64) {
-        for Place { numbers: [_, _, _, offset], .. } in &mut self.records {
+    pub(super) fn shift_offsets(&mut self, bytes: u64) {
+        for RecordPlace { numbers: [_, _, _, offset], .. } in &mut self.records {
             *offset += bytes;
         }
     }
 
-    fn add_named(&mut self, named: Named) {
+    fn add_name_ref(&mut self, named: NameRef) {
         self.named.push((named, self.records.len() as u32 - 1));
     }
 
     /// Adds a key whose name is shared with other records.
     pub(super) fn push(&mut self, kind: u8, name: &str) {
         let name = self.names.number(|bytes| push_prefix(bytes, kind, name));
-        self.add_named(Named::Name(name));
+        self.add_name_ref(NameRef::Name(name));
     }
 
     /// Adds a key whose name few other records share, without interning it. A given kind must use
     /// either this method or `push` exclusively.
-    pub(super) fn push_own(&mut self, kind: u8, name: &str) {
+    pub(super) fn push_uninterned(&mut self, kind: u8, name: &str) {
         push_prefix(&mut self.names.bytes, kind, name);
         let name = self.names.end();
-        self.add_named(Named::Name(name));
+        self.add_name_ref(NameRef::Name(name));
     }
 
     /// Adds the group of keys identified by the bytes that `describe` writes. `names` supplies the
@@ -112,15 +112,15 @@ impl Keys {
             });
             self.members.push(members);
         }
-        self.add_named(Named::Group(group));
+        self.add_name_ref(NameRef::Group(group));
     }
 
     /// Calls `see` with each name id and the position of its record.
-    fn each_named(&self, mut see: impl FnMut(usize, u32)) {
+    fn for_each_name_ref(&self, mut see: impl FnMut(usize, u32)) {
         for (named, record) in &self.named {
             match named {
-                Named::Name(name) => see(*name as usize, *record),
-                Named::Group(group) => {
+                NameRef::Name(name) => see(*name as usize, *record),
+                NameRef::Group(group) => {
                     let members = &self.members[*group as usize];
                     members.iter().for_each(|name| see(*name as usize, *record));
                 }
@@ -133,11 +133,11 @@ impl Keys {
         self,
         mut see: impl FnMut(&[u8], &Numbers) -> Result<(), StorageError>,
     ) -> Result<(), StorageError> {
-        self.each_name(|name, mut keys| keys.try_for_each(|numbers| see(name, &numbers)))
+        self.for_each_name(|name, mut keys| keys.try_for_each(|numbers| see(name, &numbers)))
     }
 
     /// Like `each`, but passes all keys of one name at once, since most keys share a name.
-    pub(super) fn each_name(
+    pub(super) fn for_each_name(
         mut self,
         mut see: impl FnMut(&[u8], OfName<'_>) -> Result<(), StorageError>,
     ) -> Result<(), StorageError> {
@@ -150,13 +150,13 @@ impl Keys {
         // Counting sort: `ends` first holds the key count per name, then the next free slot, and
         // finally the end offset.
         let mut ends = vec![0; self.names.ends.len()];
-        self.each_named(|name, _| ends[name] += 1);
+        self.for_each_name_ref(|name, _| ends[name] += 1);
         let mut keys = 0_usize;
         for end in &mut ends {
             keys += std::mem::replace(end, keys);
         }
         let mut grouped = vec![0; keys];
-        self.each_named(|name, record| {
+        self.for_each_name_ref(|name, record| {
             grouped[ends[name]] = record;
             ends[name] += 1;
         });
@@ -171,13 +171,13 @@ impl Keys {
         let mut by_kind: [Vec<(u128, usize)>; KINDS_MAX] = Default::default();
         for name in 0..ends.len() {
             let bytes = names.get(name);
-            by_kind[usize::from(bytes[0])].push((first_bytes(bytes), name));
+            by_kind[usize::from(bytes[0])].push((name_prefix(bytes), name));
         }
         for mut of_kind in by_kind {
             // Contact ids are mostly ascending, which this sort exploits.
             of_kind.sort_by(|(a_first, a), (b_first, b)| {
                 let by_name = a_first.cmp(b_first).then_with(|| names.get(*a).cmp(names.get(*b)));
-                // Break ties between records that added the same name with `push_own`.
+                // Break ties between records that added the same name with `push_uninterned`.
                 by_name.then_with(|| first(*a).cmp(&first(*b)))
             });
             for (_, name) in of_kind {
@@ -192,7 +192,7 @@ impl Keys {
 
 /// An iterator over the numbers of all keys with one name, in key order.
 pub(super) struct OfName<'a> {
-    records: &'a [Place],
+    records: &'a [RecordPlace],
     /// The positions of the keys' records.
     keys: slice::Iter<'a, u32>,
     is_of_visits: bool,
@@ -202,7 +202,7 @@ impl Iterator for OfName<'_> {
     type Item = Numbers;
 
     fn next(&mut self) -> Option<Numbers> {
-        let Place { numbers: [stamp, index, ordinal, offset], visit } =
+        let RecordPlace { numbers: [stamp, index, ordinal, offset], visit } =
             self.records[*self.keys.next()? as usize];
         Some([stamp, index, ordinal, if self.is_of_visits { visit } else { offset }])
     }
@@ -210,24 +210,24 @@ impl Iterator for OfName<'_> {
 
 /// Encodes a key.
 pub(super) fn key_of(name: &[u8], numbers: &Numbers) -> Vec<u8> {
-    let mut key = Vec::with_capacity(name.len() + PLACE_IN_LOG_BYTES);
+    let mut key = Vec::with_capacity(name.len() + LOG_POSITION_BYTES);
     key.extend_from_slice(name);
-    key.extend_from_slice(&place_of(numbers));
+    key.extend_from_slice(&encode_position(numbers));
     key
 }
 
 /// Returns a name's prefix as an integer with the same order. This works because names contain a
 /// zero byte only at the end.
-fn first_bytes(name: &[u8]) -> u128 {
-    let mut first = [0; FIRST_BYTES];
-    let length = name.len().min(FIRST_BYTES);
+fn name_prefix(name: &[u8]) -> u128 {
+    let mut first = [0; NAME_PREFIX_BYTES];
+    let length = name.len().min(NAME_PREFIX_BYTES);
     first[..length].copy_from_slice(&name[..length]);
     u128::from_be_bytes(first)
 }
 
 /// A string interner that assigns sequential ids.
 #[derive(Default)]
-struct Texts {
+struct Interner {
     /// All strings, concatenated.
     bytes: Vec<u8>,
     /// The end offset of each string.
@@ -236,7 +236,7 @@ struct Texts {
     index: HashTable<(u64, u32)>,
 }
 
-impl Texts {
+impl Interner {
     fn get(&self, number: usize) -> &[u8] {
         let begins = number.checked_sub(1).map_or(0, |before| self.ends[before]);
         &self.bytes[begins..self.ends[number]]

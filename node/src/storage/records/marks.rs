@@ -19,7 +19,7 @@ pub enum Mark {
     /// The contact's outcome. Handled contacts do not get this mark.
     Ended(Outcome),
     /// The contact was neither handled nor abandoned.
-    EndedOtherwise,
+    OtherOutcome,
     // Report counters that apply to few contacts.
     Overflowed,
     Callback,
@@ -32,7 +32,7 @@ pub enum Mark {
 
 /// The scope within which contacts with a [`Mark`] are searched.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Among {
+pub enum MarkScope {
     All,
     /// Contacts that were in a queue.
     Queue(QueueId),
@@ -47,7 +47,7 @@ impl Mark {
         if contact.outcome != Outcome::Handled {
             marks.push(Self::Ended(contact.outcome));
             if contact.outcome != Outcome::Abandoned {
-                marks.push(Self::EndedOtherwise);
+                marks.push(Self::OtherOutcome);
             }
         }
         marks.extend(Self::counted(Sums::of(contact)));
@@ -55,7 +55,7 @@ impl Mark {
     }
 
     /// Returns the marks of a history chunk.
-    pub(super) fn all_of_passage(passage: &Passage) -> Vec<Self> {
+    pub(super) fn for_history_chunk(passage: &Passage) -> Vec<Self> {
         let mut marks = vec![Self::Channel(passage.channel)];
         marks.extend(Self::counted(Sums::of_passage(passage)));
         marks
@@ -79,7 +79,7 @@ impl Mark {
         match self {
             Self::Channel(channel) => channel as u8,
             Self::Ended(outcome) => 100 + outcome as u8,
-            Self::EndedOtherwise => 200,
+            Self::OtherOutcome => 200,
             Self::Overflowed => 201,
             Self::Callback => 202,
             Self::Transferred => 203,
@@ -91,16 +91,16 @@ impl Mark {
 
     /// Returns whether the mark describes a contact's outcome, and therefore never appears on a
     /// history chunk.
-    pub fn is_of_end(self) -> bool {
-        matches!(self, Self::Ended(_) | Self::EndedOtherwise)
+    pub fn is_outcome(self) -> bool {
+        matches!(self, Self::Ended(_) | Self::OtherOutcome)
     }
 
-    /// Appends the mark's key name, to which the scope's name is then [appended](Among::push_name).
+    /// Appends the mark's key name, to which the scope's name is then [appended](MarkScope::push_name).
     pub(super) fn push_name(self, name: &mut String) {
         let (word, number) = match self {
             Self::Channel(channel) => ("channel-", Some(channel as u8)),
             Self::Ended(outcome) => ("ended-", Some(outcome as u8)),
-            Self::EndedOtherwise => ("ended-otherwise", None),
+            Self::OtherOutcome => ("ended-otherwise", None),
             Self::Overflowed => ("overflowed", None),
             Self::Callback => ("callback", None),
             Self::Transferred => ("transferred", None),
@@ -120,7 +120,7 @@ impl Mark {
     }
 }
 
-impl Among {
+impl MarkScope {
     /// Returns the scopes of a contact with these queues and sites.
     pub(super) fn all_of(queues: &[&QueueId], sites: &[&SiteId]) -> Vec<Self> {
         let queues = queues.iter().copied().cloned().map(Self::Queue);

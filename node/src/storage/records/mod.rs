@@ -51,28 +51,28 @@ use self::forgetting::Forgetting;
 pub use self::forgetting::Forgotten;
 pub use self::index::{By, MemoryIndex, Pair, RecordIndex, RecordPosition};
 pub use self::keys::Keys;
-pub use self::marks::{Among, Mark};
+pub use self::marks::{Mark, MarkScope};
 pub use self::segments::{
-    LoggedRecord, Period, RECORD_FOLDER, SegmentIdentity, SegmentInfo, segment_file,
+    LoggedRecord, Period, RECORD_DIR, SegmentIdentity, SegmentInfo, segment_file,
 };
-use self::segments::{Placed, Segments};
-pub use self::sorted::{SORTED_FOLDER, SortedIndex};
+use self::segments::{PlacedRecord, Segments};
+pub use self::sorted::{SORTED_INDEX_DIR, SortedIndex};
 pub use self::strays::Unrecorded;
-pub use self::visits::Visits;
-use super::{StorageError, give_way, urgently};
+pub use self::visits::QueueVisits;
+use super::{StorageError, give_way, without_yielding};
 use crate::seams::Disk;
 
 /// The index subdirectory used by releases that support at most feature level 2.
-pub const OLD_INDEX_FOLDER: &str = "record-index";
+pub const OLD_INDEX_DIR: &str = "record-index";
 /// Maximum number of records per page.
 pub const PAGE_MAX: usize = 1_000;
 
 /// A log range and all of its records.
-pub type Covered = (RangeInclusive<u64>, Vec<LoggedRecord>);
+pub type RangeRecords = (RangeInclusive<u64>, Vec<LoggedRecord>);
 
 /// The progress of a [visit](RecordStore::visit).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Visited {
+pub struct VisitProgress {
     /// The log position of the last record read.
     pub last: Option<(u64, u32)>,
     /// Whether the visit is known to have missed no records.
@@ -81,7 +81,7 @@ pub struct Visited {
 
 /// The result of checking a data directory's records.
 #[derive(Debug)]
-pub struct Looked {
+pub struct RecordCheck {
     /// The segments, oldest first.
     pub segments: Vec<SegmentInfo>,
     /// Uncovered ranges between the segments.
@@ -132,7 +132,7 @@ impl RecordStore {
         let unread = damaged.map(|segment| segment.from).collect();
         let store = Self {
             segments,
-            forgetting: Mutex::new(Forgetting::open(&*disk, RECORD_FOLDER)),
+            forgetting: Mutex::new(Forgetting::open(&*disk, RECORD_DIR)),
             disk,
             index,
             work: Notify::new(),
@@ -161,12 +161,12 @@ impl RecordStore {
     /// # Errors
     ///
     /// Returns [`StorageError::SegmentDamaged`] if two segments overlap, or [`StorageError::Io`].
-    pub fn look(disk: Arc<dyn Disk>) -> Result<Looked, StorageError> {
+    pub fn look(disk: Arc<dyn Disk>) -> Result<RecordCheck, StorageError> {
         let found = Segments::look(disk)?;
         let segments = found.list();
         let checked = |segment: &SegmentInfo| found.all(segment.from).err();
         let damage = segments.iter().filter_map(checked).collect();
-        Ok(Looked { missing: ranges(&found), damage, segments })
+        Ok(RecordCheck { missing: ranges(&found), damage, segments })
     }
 
     /// Returns the segments that end at or before `to`, oldest first, with their paths relative to
@@ -233,7 +233,7 @@ impl RecordStore {
         let _upkeep = self.upkeep.lock().unwrap_or_else(PoisonError::into_inner);
         let makes_no_records = records.first().is_none_or(|record| record.index > 0);
         if self.covered_to().is_none() && *range.start() == 0 && makes_no_records {
-            self.mark_beginning()?;
+            self.write_initial_segment()?;
         }
         let next = self.covered_to().map_or(0, |covered| covered.saturating_add(1));
         let fresh = next.max(*range.start())..=*range.end();
@@ -253,14 +253,14 @@ impl RecordStore {
             self.forgetting().begin_anew(&*self.disk)?;
         }
         if self.covered_to().is_none() && self.is_missing(0) && *range.start() > 0 {
-            self.mark_beginning()?;
+            self.write_initial_segment()?;
         }
         self.put(range, records)
     }
 
     /// Writes an empty segment for entry 0, Raft's initial membership. It shows that a gap after it
     /// is missing rather than deleted, even if a corrupt file is moved away.
-    fn mark_beginning(&self) -> Result<(), StorageError> {
+    fn write_initial_segment(&self) -> Result<(), StorageError> {
         self.put(0..=0, &[])
     }
 
@@ -317,7 +317,7 @@ impl RecordStore {
     }
 
     /// Returns the period in which the missing records were written, or `None` if none are missing.
-    pub fn missing_time(&self) -> Option<Period> {
+    pub fn missing_period(&self) -> Option<Period> {
         let missing = self.segments.missing();
         let (first, last) = missing.first().zip(missing.last())?;
         Some(Period { from: first.time.from, to: last.time.to })
@@ -332,26 +332,26 @@ impl RecordStore {
     pub fn may_lack(&self, time: &Range<LogTime>) -> bool {
         // Check this first: a range that is no longer missing is by now either arriving or
         // searchable.
-        self.segments.missing().iter().any(|missing| missing.time.touches(time))
-            || self.unfound_to() >= Some(time.start)
+        self.segments.missing().iter().any(|missing| missing.time.overlaps_range(time))
+            || self.unsearchable_until() >= Some(time.start)
     }
 
     /// Returns the latest time for which the store [may lack](Self::may_lack) records, or `None` if
     /// it is complete.
     pub fn lacks_to(&self) -> Option<LogTime> {
         let missing = self.segments.missing().into_iter().map(|missing| missing.time.to).max();
-        missing.max(self.unfound_to())
+        missing.max(self.unsearchable_until())
     }
 
     /// Returns the latest time in segments that are corrupt or not yet searchable.
-    fn unfound_to(&self) -> Option<LogTime> {
+    fn unsearchable_until(&self) -> Option<LogTime> {
         let (arriving, unread) = (*self.arriving(), self.unread());
         let unfound = unread.iter().copied().chain(arriving);
         unfound.filter_map(|segment| self.segments.newest(segment)).max()
     }
 
     /// Returns whether the index may lack records because of corrupt or missing files.
-    pub fn is_index_lacking(&self) -> bool {
+    pub fn is_index_incomplete(&self) -> bool {
         self.may_lack(&(LogTime(0)..LogTime(u64::MAX)))
     }
 
@@ -377,7 +377,7 @@ impl RecordStore {
     /// # Errors
     ///
     /// Returns the newest segment's error if none is readable.
-    pub fn latest(&self, range: RangeInclusive<u64>) -> Result<Option<Covered>, StorageError> {
+    pub fn latest(&self, range: RangeInclusive<u64>) -> Result<Option<RangeRecords>, StorageError> {
         let mut failed = None;
         for segment in self.segments.list().iter().rev() {
             let part = segment.from.max(*range.start())..=segment.to.min(*range.end());
@@ -403,10 +403,10 @@ impl RecordStore {
         &self,
         time: Range<LogTime>,
         mut see: impl FnMut(&LoggedRecord) -> ControlFlow<()>,
-    ) -> Result<Visited, StorageError> {
+    ) -> Result<VisitProgress, StorageError> {
         let missing = self.segments.missing();
-        let is_whole = !missing.iter().any(|missing| missing.time.touches(&time));
-        let mut visited = Visited { last: None, is_whole };
+        let is_whole = !missing.iter().any(|missing| missing.time.overlaps_range(&time));
+        let mut visited = VisitProgress { last: None, is_whole };
         let expiry = self.expiry();
         for segment in self.segments.since(time.start) {
             let placed = match self.all(segment) {
@@ -421,7 +421,7 @@ impl RecordStore {
                     continue;
                 }
             };
-            for Placed { record, .. } in &placed {
+            for PlacedRecord { record, .. } in &placed {
                 let is_seen = record.stamp >= time.start && !expiry.is_over(record);
                 if record.stamp >= time.end || is_seen && see(record).is_break() {
                     return Ok(visited);
@@ -433,14 +433,14 @@ impl RecordStore {
     }
 
     /// Reads all records of a segment, preventing a concurrent rewrite.
-    fn all(&self, segment: u64) -> Result<(SegmentIdentity, Vec<Placed>), StorageError> {
+    fn all(&self, segment: u64) -> Result<(SegmentIdentity, Vec<PlacedRecord>), StorageError> {
         let _unchanged = self.replaced.read().unwrap_or_else(PoisonError::into_inner);
-        self.segments.all(segment).inspect_err(|error| self.note_damage(segment, error))
+        self.segments.all(segment).inspect_err(|error| self.record_corruption(segment, error))
     }
 
     /// Records a corrupt segment, so that results are flagged as incomplete and operators are
     /// alerted.
-    fn note_damage(&self, segment: u64, error: &StorageError) {
+    fn record_corruption(&self, segment: u64, error: &StorageError) {
         if let StorageError::SegmentDamaged { .. } = error
             && self.unread().insert(segment)
         {
@@ -465,7 +465,7 @@ impl RecordStore {
         };
         let keys = std::mem::take(&mut written.keys);
         let _unread = self.replaced.write().unwrap_or_else(PoisonError::into_inner);
-        urgently(|| {
+        without_yielding(|| {
             let identity = self.segments.publish(written)?;
             // The segment's index file must be merged or rebuilt.
             self.work.notify_one();
@@ -503,8 +503,8 @@ fn references<R: Borrow<LoggedRecord>>(records: &[R]) -> Vec<&LoggedRecord> {
 }
 
 /// Builds the index keys for records at the given offsets.
-fn keys_of<'a>(records: impl Iterator<Item = (&'a LoggedRecord, u64)>) -> Keys {
-    let mut keys = Keys::with_room(records.size_hint().0);
+fn build_keys<'a>(records: impl Iterator<Item = (&'a LoggedRecord, u64)>) -> Keys {
+    let mut keys = Keys::with_record_capacity(records.size_hint().0);
     for (number, (record, offset)) in records.enumerate() {
         if number.is_multiple_of(256) {
             give_way();

@@ -38,7 +38,7 @@ use crate::storage::forgotten::FORGOTTEN_FILE;
 use crate::storage::framed::{self, Format, path};
 
 /// The records subdirectory of the data directory.
-pub const RECORD_FOLDER: &str = "records";
+pub const RECORD_DIR: &str = "records";
 const SUFFIX: &str = ".seg";
 
 const FORMAT: Format<Head> = Format {
@@ -76,7 +76,7 @@ pub struct Period {
 }
 
 impl Period {
-    pub(super) fn touches(&self, time: &Range<LogTime>) -> bool {
+    pub(super) fn overlaps_range(&self, time: &Range<LogTime>) -> bool {
         self.from < time.end && self.to >= time.start
     }
 }
@@ -186,7 +186,7 @@ pub(super) struct Segments {
 }
 
 /// A record with its offset in the segment.
-pub(super) struct Placed {
+pub(super) struct PlacedRecord {
     pub offset: u64,
     pub record: LoggedRecord,
 }
@@ -197,7 +197,7 @@ fn name(from: u64, to: u64) -> String {
 
 /// Returns a segment's path relative to the data directory.
 pub fn segment_file(from: u64, to: u64) -> String {
-    path(RECORD_FOLDER, &name(from, to))
+    path(RECORD_DIR, &name(from, to))
 }
 
 fn parse(file: &str) -> Option<(u64, u64)> {
@@ -208,13 +208,13 @@ fn parse(file: &str) -> Option<(u64, u64)> {
 
 impl Segments {
     pub fn open(disk: Arc<dyn Disk>) -> Result<Self, StorageError> {
-        framed::remove_temporary(&*disk, RECORD_FOLDER)?;
+        framed::remove_temporary(&*disk, RECORD_DIR)?;
         Self::look(disk)
     }
 
     /// Opens the segments without modifying anything.
     pub fn look(disk: Arc<dyn Disk>) -> Result<Self, StorageError> {
-        let names = disk.list(RECORD_FOLDER).map_err(StorageError::io("list", RECORD_FOLDER))?;
+        let names = disk.list(RECORD_DIR).map_err(StorageError::io("list", RECORD_DIR))?;
         let segments = Self {
             disk,
             segments: RwLock::default(),
@@ -225,7 +225,7 @@ impl Segments {
         };
         let mut end = None;
         for file in &names {
-            let full = || path(RECORD_FOLDER, file);
+            let full = || path(RECORD_DIR, file);
             if file == FORGOTTEN_FILE {
                 continue;
             }
@@ -331,7 +331,7 @@ impl Segments {
     pub fn expiring(&self, expiry: Expiry) -> Vec<u64> {
         let expires = |segment: &Segment| {
             segment.head.as_ref().is_some_and(|head| {
-                head.records > 0 && expiry.takes_more(&head.expired, head.oldest, head.newest)
+                head.records > 0 && expiry.can_delete_more(&head.expired, head.oldest, head.newest)
             })
         };
         let segments = self.read();
@@ -342,14 +342,14 @@ impl Segments {
     fn may_write(&self, from: u64, to: u64) -> Result<(), StorageError> {
         let before = self.read().range(..=to).next_back().map(|(_, segment)| segment.to);
         if from > to || before >= Some(from) {
-            return Err(self.out_of_order(from, to));
+            return Err(self.out_of_order_error(from, to));
         }
         Ok(())
     }
 
-    fn out_of_order(&self, from: u64, to: u64) -> StorageError {
+    fn out_of_order_error(&self, from: u64, to: u64) -> StorageError {
         let covered_to = self.covered_to().unwrap_or(0);
-        StorageError::SegmentOutOfOrder { folder: RECORD_FOLDER.into(), from, to, covered_to }
+        StorageError::SegmentOutOfOrder { folder: RECORD_DIR.into(), from, to, covered_to }
     }
 
     /// Returns the segments that overlap `range`. Fails unless they cover all of it.
@@ -371,7 +371,7 @@ impl Segments {
         }
         if next <= to {
             let until = segments.range(next..=to).next().map_or(to, |(first, _)| first - 1);
-            let folder = RECORD_FOLDER.into();
+            let folder = RECORD_DIR.into();
             return Err(StorageError::SegmentMissing { folder, from: next, to: until });
         }
         Ok(found)
@@ -380,10 +380,10 @@ impl Segments {
     /// Reads a segment's header, the offset of its records, and their unverified bytes.
     fn body(&self, from: u64) -> Result<(Head, u64, Bytes), StorageError> {
         let Some(to) = self.read().get(&from).map(|segment| segment.to) else {
-            let folder = RECORD_FOLDER.into();
+            let folder = RECORD_DIR.into();
             return Err(StorageError::SegmentMissing { folder, from, to: from });
         };
-        let full = path(RECORD_FOLDER, &name(from, to));
+        let full = path(RECORD_DIR, &name(from, to));
         let (head, body_at) = self.head(from, to)?;
         let file = self.disk.open(&full).map_err(StorageError::io("open", &full))?;
         // `head` has already validated this length against the file size.
@@ -394,9 +394,9 @@ impl Segments {
     }
 
     /// Reads and verifies all records of a segment.
-    pub fn all(&self, from: u64) -> Result<(SegmentIdentity, Vec<Placed>), StorageError> {
+    pub fn all(&self, from: u64) -> Result<(SegmentIdentity, Vec<PlacedRecord>), StorageError> {
         let (head, body_at, body) = self.body(from)?;
-        let full = path(RECORD_FOLDER, &name(from, head.to));
+        let full = path(RECORD_DIR, &name(from, head.to));
         let damaged =
             |what: &str| StorageError::SegmentDamaged { file: full.clone(), what: what.into() };
         if body.len() as u64 != head.body_length || xxh3_128(&body) != head.body_checksum {
@@ -407,7 +407,7 @@ impl Segments {
         let mut at = 0;
         while at < body.len() {
             let (record, next) = record_at(&body, at).map_err(|what| damaged(&what))?;
-            placed.push(Placed { offset: body_at + at as u64, record });
+            placed.push(PlacedRecord { offset: body_at + at as u64, record });
             at = next;
         }
         if placed.len() as u64 != head.records {
@@ -426,7 +426,7 @@ impl Segments {
     pub fn one(&self, from: u64, offset: u64) -> Result<Option<LoggedRecord>, StorageError> {
         let there = self.read().get(&from).map(|segment| (segment.to, segment.head.clone()));
         let Some((to, head)) = there else { return Ok(None) };
-        let full = path(RECORD_FOLDER, &name(from, to));
+        let full = path(RECORD_DIR, &name(from, to));
         let failed = || StorageError::io("read", &full);
         let damaged =
             |what: &str| StorageError::SegmentDamaged { file: full.clone(), what: what.into() };
@@ -455,7 +455,7 @@ impl Segments {
 
     /// Reads and verifies a segment's header, and returns it with the offset of the records.
     fn head(&self, from: u64, to: u64) -> Result<(Head, u64), StorageError> {
-        let full = path(RECORD_FOLDER, &name(from, to));
+        let full = path(RECORD_DIR, &name(from, to));
         let file = self.disk.open(&full).map_err(StorageError::io("open", &full))?;
         let (mut head, body_at) = FORMAT.read(&*file, &full)?;
         head.body_at = body_at;

@@ -96,14 +96,14 @@ fn write(store: &RecordStore, range: RangeInclusive<u64>) {
 
 fn segment_files(folder: &tempfile::TempDir) -> Vec<PathBuf> {
     let disk = RealDisk::new(folder.path());
-    let names = disk.list(RECORD_FOLDER).unwrap();
-    names.iter().map(|name| folder.path().join(RECORD_FOLDER).join(name)).collect()
+    let names = disk.list(RECORD_DIR).unwrap();
+    names.iter().map(|name| folder.path().join(RECORD_DIR).join(name)).collect()
 }
 
 fn index_files(folder: &tempfile::TempDir) -> Vec<PathBuf> {
     let disk = RealDisk::new(folder.path());
-    let names = disk.list(SORTED_FOLDER).unwrap();
-    names.iter().map(|name| folder.path().join(SORTED_FOLDER).join(name)).collect()
+    let names = disk.list(SORTED_INDEX_DIR).unwrap();
+    names.iter().map(|name| folder.path().join(SORTED_INDEX_DIR).join(name)).collect()
 }
 
 fn new_folder() -> tempfile::TempDir {
@@ -185,7 +185,7 @@ fn reverse_pagination_goes_from_newest_to_oldest() {
             let mut query = Query { limit, ..query(By::Time) };
             let mut records = Vec::new();
             loop {
-                let page = store.find_back(&query).unwrap();
+                let page = store.find_newest_first(&query).unwrap();
                 assert!(page.records.len() <= limit);
                 records.extend(page.records);
                 query.after = page.next;
@@ -206,7 +206,7 @@ fn time_range_is_half_open() {
     write(&store, 0..=24);
     let query = Query { from: LogTime(3_000), to: LogTime(5_000), ..query(By::Time) };
     assert_eq!(store.find(&query).unwrap().records, of(3..=4));
-    let mut back = store.find_back(&query).unwrap().records;
+    let mut back = store.find_newest_first(&query).unwrap().records;
     back.reverse();
     assert_eq!(back, of(3..=4));
 }
@@ -253,16 +253,16 @@ fn ranges_may_leave_gaps_and_never_overlap() {
 fn snapshot_range_is_missing_until_backfilled_across_restarts() {
     let folder = new_folder();
     let store = in_memory(&folder).unwrap();
-    assert_eq!((store.missing(), store.missing_time()), (vec![], None));
+    assert_eq!((store.missing(), store.missing_period()), (vec![], None));
     // A newly joined node.
     store.restored(99, LogTime(99_000));
     let time =
         |from: u64, to: u64| Some(Period { from: LogTime(1_000 * from), to: LogTime(1_000 * to) });
-    assert_eq!((store.missing(), store.missing_time()), (vec![0..=99], time(0, 99)));
+    assert_eq!((store.missing(), store.missing_period()), (vec![0..=99], time(0, 99)));
     // The log continues after the snapshot, and backfill starts with the newest records.
     store.write_next(100..=109, of(100..=109)).unwrap();
     write(&store, 80..=99);
-    assert_eq!((store.missing(), store.missing_time()), (vec![1..=79], time(0, 80)));
+    assert_eq!((store.missing(), store.missing_period()), (vec![1..=79], time(0, 80)));
     drop(store);
     let store = in_memory(&folder).unwrap();
     assert_eq!(store.missing(), [1..=79]);
@@ -271,10 +271,10 @@ fn snapshot_range_is_missing_until_backfilled_across_restarts() {
     assert!(answers_for(&store, &of(80..=119)));
     // The node falls behind and installs another snapshot.
     store.restored(149, LogTime(149_000));
-    assert_eq!((store.missing(), store.missing_time()), (vec![1..=79, 120..=149], time(0, 149)));
+    assert_eq!((store.missing(), store.missing_period()), (vec![1..=79, 120..=149], time(0, 149)));
     write(&store, 120..=149);
     write(&store, 1..=39);
-    assert_eq!((store.missing(), store.missing_time()), (vec![40..=79], time(39, 80)));
+    assert_eq!((store.missing(), store.missing_period()), (vec![40..=79], time(39, 80)));
     let may_lack =
         |from: u64, to: u64| store.may_lack(&(LogTime(1_000 * from)..LogTime(1_000 * to)));
     assert_eq!([may_lack(0, 39), may_lack(0, 41), may_lack(79, 90)], [false, true, true]);
@@ -285,7 +285,7 @@ fn snapshot_range_is_missing_until_backfilled_across_restarts() {
     expire(&store, Expiry { contacts: before, audit: before, counters: before });
     assert_eq!(store.missing(), [40..=79]);
     write(&store, 40..=79);
-    assert_eq!((store.missing(), store.missing_time()), (vec![], None));
+    assert_eq!((store.missing(), store.missing_period()), (vec![], None));
     assert!(!may_lack(0, 200));
     assert!(answers_for(&store, &of(30..=149)));
 }
@@ -337,13 +337,13 @@ fn unhandled_contacts_are_found_by_outcome() {
         LoggedRecord { index, ordinal: 0, stamp: LogTime(1_000 * index), record }
     };
     store.write_segment(0..=8, (0..=8).map(ended).collect()).unwrap();
-    assert_eq!(marked(&store, Mark::Ended(Outcome::Abandoned), Among::All), [1, 4, 7]);
-    assert_eq!(marked(&store, Mark::Ended(Outcome::Busy), Among::All), [2, 5, 8]);
-    assert_eq!(marked(&store, Mark::EndedOtherwise, Among::All), [2, 5, 8]);
+    assert_eq!(marked(&store, Mark::Ended(Outcome::Abandoned), MarkScope::All), [1, 4, 7]);
+    assert_eq!(marked(&store, Mark::Ended(Outcome::Busy), MarkScope::All), [2, 5, 8]);
+    assert_eq!(marked(&store, Mark::OtherOutcome, MarkScope::All), [2, 5, 8]);
 }
 
 /// Returns the log indexes of the contacts with a mark.
-fn marked(store: &RecordStore, mark: Mark, among: Among) -> Vec<u64> {
+fn marked(store: &RecordStore, mark: Mark, among: MarkScope) -> Vec<u64> {
     found(store, By::Marked(mark, among)).into_iter().map(|logged| logged.index).collect()
 }
 
@@ -382,13 +382,13 @@ fn contacts_are_found_by_mark_per_queue_and_site() {
         (Mark::Transferred, vec![6]),
         (Mark::Called, vec![]),
     ] {
-        assert_eq!(marked(&store, mark, Among::All), expected, "{mark:?}");
-        assert_eq!(marked(&store, mark, Among::Site(kyiv.clone())), expected, "{mark:?}");
+        assert_eq!(marked(&store, mark, MarkScope::All), expected, "{mark:?}");
+        assert_eq!(marked(&store, mark, MarkScope::Site(kyiv.clone())), expected, "{mark:?}");
     }
-    assert_eq!(marked(&store, Mark::Overflowed, Among::Queue(billing)), [3]);
-    assert_eq!(marked(&store, Mark::Overflowed, Among::Queue(sales)), [3, 5]);
-    assert_eq!(marked(&store, Mark::Declined, Among::Site(lviv.clone())), [1]);
-    assert!(marked(&store, Mark::Callback, Among::Site(lviv.clone())).is_empty());
+    assert_eq!(marked(&store, Mark::Overflowed, MarkScope::Queue(billing)), [3]);
+    assert_eq!(marked(&store, Mark::Overflowed, MarkScope::Queue(sales)), [3, 5]);
+    assert_eq!(marked(&store, Mark::Declined, MarkScope::Site(lviv.clone())), [1]);
+    assert!(marked(&store, Mark::Callback, MarkScope::Site(lviv.clone())).is_empty());
     let of_lviv = found(&store, By::Site(lviv));
     assert_eq!(of_lviv.iter().map(|logged| logged.index).collect::<Vec<_>>(), [1, 2, 6]);
 }
@@ -434,7 +434,8 @@ fn contacts_are_found_by_their_customers() {
         loop {
             let by = By::Customers(names.map(str::to_owned).to_vec());
             let query = Query { limit, after, ..query(by) };
-            let page = if newest_first { store.find_back(&query) } else { store.find(&query) };
+            let page =
+                if newest_first { store.find_newest_first(&query) } else { store.find(&query) };
             let page = page.unwrap();
             seen.extend(page.records.iter().map(|logged| logged.index));
             after = page.next;

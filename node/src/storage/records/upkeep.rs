@@ -3,12 +3,12 @@
 
 use std::sync::PoisonError;
 
-use super::{Pair, RecordIndex, RecordStore, SegmentInfo, keys_of};
+use super::{Pair, RecordIndex, RecordStore, SegmentInfo, build_keys};
 use crate::storage::StorageError;
 
 /// Maximum number of records indexed inline, which takes about 0.1 s. Larger backlogs are left to
 /// [`RecordStore::tend`].
-pub(super) const AT_ONCE_RECORDS: u64 = 20_000;
+pub(super) const INLINE_RECORDS_MAX: u64 = 20_000;
 
 impl RecordStore {
     /// Searches the index, repairing it as needed.
@@ -53,7 +53,7 @@ impl RecordStore {
             let is_lacking = |segment: &SegmentInfo| lacking.binary_search(&segment.from).is_ok();
             let segments = self.segments.list().into_iter().filter(is_lacking);
             let records: u64 = segments.filter_map(|segment| segment.records).sum();
-            if records > AT_ONCE_RECORDS {
+            if records > INLINE_RECORDS_MAX {
                 tracing::info!(records, "records are being indexed; until then they are not found");
                 self.work.notify_one();
                 return Ok(());
@@ -109,7 +109,7 @@ impl RecordStore {
         match self.segments.all(from) {
             Ok((segment, placed)) => {
                 let records = placed.iter().map(|placed| (&placed.record, placed.offset));
-                self.index.add(&segment, keys_of(records))?;
+                self.index.add(&segment, build_keys(records))?;
                 self.unread().remove(&from);
             }
             Err(error @ StorageError::Io { .. }) => return Err(error),

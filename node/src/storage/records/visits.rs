@@ -8,7 +8,7 @@ use acd::ids::QueueId;
 use acd::report::Visit;
 use acd::time::LogTime;
 
-use super::index::{PLACE_IN_LOG_BYTES, VISITS, first_at, place_in_log, visits_to};
+use super::index::{LOG_POSITION_BYTES, VISITS, first_position_at, place_in_log, visit_key_prefix};
 use super::{LoggedRecord, Pair, RecordStore};
 use crate::storage::StorageError;
 
@@ -17,12 +17,12 @@ const AT_ONCE: usize = 10_000;
 
 /// The result of reading the visits to a queue.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Visits {
+pub struct QueueVisits {
     /// The log position of the last visit.
-    last: Option<[u8; PLACE_IN_LOG_BYTES]>,
+    last: Option<[u8; LOG_POSITION_BYTES]>,
 }
 
-impl Visits {
+impl QueueVisits {
     /// Returns whether `logged` comes after all of these visits.
     pub fn end_before(&self, logged: &LoggedRecord) -> bool {
         self.last.is_none_or(|last| place_in_log(logged) > last)
@@ -52,11 +52,11 @@ impl RecordStore {
         let end = [VISITS, u8::MAX];
         let mut queues = Vec::new();
         while let Some((key, _)) = self.scan_visits(&after, &end, 1)?.pop() {
-            let name = &key[1..key.len().saturating_sub(PLACE_IN_LOG_BYTES + 1)];
+            let name = &key[1..key.len().saturating_sub(LOG_POSITION_BYTES + 1)];
             let name = std::str::from_utf8(name).ok();
             queues.extend(name.and_then(|name| QueueId::new(name).ok()));
             after = key;
-            let place = after.len() - PLACE_IN_LOG_BYTES;
+            let place = after.len() - LOG_POSITION_BYTES;
             after[place..].fill(u8::MAX);
         }
         Ok(queues)
@@ -72,15 +72,15 @@ impl RecordStore {
         queue: &QueueId,
         time: Range<LogTime>,
         mut see: impl FnMut(Visit) -> ControlFlow<()>,
-    ) -> Result<Visits, StorageError> {
-        let prefix = visits_to(queue);
-        let key = |time| [&prefix[..], &first_at(time)[..8]].concat();
+    ) -> Result<QueueVisits, StorageError> {
+        let prefix = visit_key_prefix(queue);
+        let key = |time| [&prefix[..], &first_position_at(time)[..8]].concat();
         let (mut after, to) = (key(time.start), key(time.end));
-        let mut visits = Visits::default();
+        let mut visits = QueueVisits::default();
         loop {
             let found = self.scan_visits(&after, &to, AT_ONCE)?;
             for (key, place) in &found {
-                let Some(at) = key.last_chunk::<PLACE_IN_LOG_BYTES>() else { continue };
+                let Some(at) = key.last_chunk::<LOG_POSITION_BYTES>() else { continue };
                 let stamp = at.first_chunk().map_or(0, |stamp| u64::from_be_bytes(*stamp));
                 visits.last = Some(*at);
                 if see(Visit::stored(LogTime(stamp), place.offset)).is_break() {

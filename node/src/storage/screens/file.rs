@@ -7,10 +7,10 @@ use prost::Message;
 use proto::stored::v1;
 use xxhash_rust::xxh3::xxh3_128;
 
-use super::SCREEN_FOLDER;
+use super::SCREEN_DIR;
 use crate::seams::{Disk, DiskFile};
 use crate::storage::StorageError;
-use crate::storage::framed::{self, Format, TEMPORARY, path, write_whole};
+use crate::storage::framed::{self, Format, TEMPORARY, path, write_atomically};
 
 const SUFFIX: &str = ".screens";
 
@@ -40,7 +40,7 @@ pub(super) fn name(hour: u64) -> String {
 }
 
 pub(super) fn open_hour(disk: &dyn Disk, name: &str) -> Option<(u64, Hour)> {
-    let full = path(SCREEN_FOLDER, name);
+    let full = path(SCREEN_DIR, name);
     let hour = name.strip_suffix(SUFFIX).and_then(|hour| hour.parse().ok());
     let Some(hour) = hour.filter(|hour| self::name(*hour) == name) else {
         tracing::warn!(file = full, "not a file of screens");
@@ -85,7 +85,7 @@ fn damaged(name: &str, what: &str) -> StorageError {
 }
 
 pub(super) fn read_hour(disk: &dyn Disk, hour: u64) -> Result<Minutes, StorageError> {
-    let full = path(SCREEN_FOLDER, &name(hour));
+    let full = path(SCREEN_DIR, &name(hour));
     let file = disk.open(&full).map_err(StorageError::io("open", &full))?;
     let (head, at) = read_head(&*file, &full, hour)?;
     let mut body = vec![0; head.length as usize];
@@ -114,9 +114,9 @@ pub(super) fn write_hour(
         checksum: xxh3_128(&body).to_be_bytes().to_vec().into(),
     };
     let head_bytes = FORMAT.frame(&head.encode_to_vec());
-    let name = path(SCREEN_FOLDER, &name(hour));
+    let name = path(SCREEN_DIR, &name(hour));
     let temporary = format!("{name}{TEMPORARY}");
-    write_whole(disk, &temporary, &name, [&head_bytes[..], &body[..]])?;
+    write_atomically(disk, &temporary, &name, [&head_bytes[..], &body[..]])?;
     let bytes = (head_bytes.len() + body.len()) as u64;
     Ok(Hour { minutes: head.minutes, is_thinned: thinned, bytes })
 }

@@ -31,14 +31,14 @@ use super::framed::{path, remove_temporary};
 use crate::seams::Disk;
 
 /// The screens subdirectory of the data directory.
-pub const SCREEN_FOLDER: &str = "screens";
+pub const SCREEN_DIR: &str = "screens";
 
 const MINUTE_MS: u64 = 60_000;
 const HOUR_MS: u64 = 60 * MINUTE_MS;
 /// Age in hours after which screens are downsampled to one a minute.
-const HOURS_WHOLE: u64 = 24;
+const FULL_RESOLUTION_HOURS: u64 = 24;
 /// Age in hours after which screens are deleted (31 days).
-pub const HOURS_KEPT: u64 = 31 * 24;
+pub const RETENTION_HOURS: u64 = 31 * 24;
 /// Total size in bytes above which the oldest files are deleted. Ten times what twenty queues need.
 const BYTES_MAX: u64 = 1 << 30;
 
@@ -69,10 +69,8 @@ impl ScreenStore {
     /// Opens the screen store of a data directory. Unusable files are logged and skipped, because
     /// missing screens must not prevent startup.
     pub fn open(disk: Arc<dyn Disk>) -> Self {
-        let hours = remove_temporary(&*disk, SCREEN_FOLDER)
-            .and_then(|()| {
-                disk.list(SCREEN_FOLDER).map_err(StorageError::io("list", SCREEN_FOLDER))
-            })
+        let hours = remove_temporary(&*disk, SCREEN_DIR)
+            .and_then(|()| disk.list(SCREEN_DIR).map_err(StorageError::io("list", SCREEN_DIR)))
             .map(|names| names.iter().filter_map(|name| open_hour(&*disk, name)).collect());
         let hours = hours.unwrap_or_else(|error| {
             tracing::error!(%error, "screens that were kept cannot be used");
@@ -142,7 +140,7 @@ impl ScreenStore {
     fn remove(&self, inner: &mut Inner, hour: u64) {
         inner.hours.remove(&hour);
         inner.running.take_if(|(running, _)| *running == hour);
-        let name = path(SCREEN_FOLDER, &name(hour));
+        let name = path(SCREEN_DIR, &name(hour));
         if let Err(error) = self.disk.remove(&name) {
             tracing::warn!(%error, file = name, "screens stay");
         }
@@ -228,13 +226,13 @@ impl ScreenStore {
         let running = now.0 / HOUR_MS * HOUR_MS;
         let bytes: u64 = inner.hours.values().map(|hour| hour.bytes).sum();
         if let Some(oldest) = inner.hours.keys().next().copied()
-            && (oldest + HOURS_KEPT * HOUR_MS < running || bytes > BYTES_MAX)
+            && (oldest + RETENTION_HOURS * HOUR_MS < running || bytes > BYTES_MAX)
         {
             self.remove(&mut inner, oldest);
             return Ok(true);
         }
         let is_due = |(hour, known): &(&u64, &Hour)| {
-            !known.is_thinned && **hour + HOURS_WHOLE * HOUR_MS < running
+            !known.is_thinned && **hour + FULL_RESOLUTION_HOURS * HOUR_MS < running
         };
         let Some(hour) = inner.hours.iter().find(is_due).map(|(hour, _)| *hour) else {
             return Ok(false);
@@ -262,7 +260,7 @@ impl ScreenStore {
     pub fn lacking(&self, now: LogTime) -> Vec<(u64, u32)> {
         let inner = self.inner();
         let running = now.0 / HOUR_MS;
-        let oldest = running.saturating_sub(HOURS_KEPT);
+        let oldest = running.saturating_sub(RETENTION_HOURS);
         // Hours deleted because of the size limit do not count as missing.
         let bytes: u64 = inner.hours.values().map(|hour| hour.bytes).sum();
         let first = inner.hours.keys().next().filter(|_| bytes > BYTES_MAX / 10 * 9);
@@ -278,7 +276,7 @@ impl ScreenStore {
     }
 
     /// Filters `hours` to those with screens on this node.
-    pub fn kept_of(&self, mut hours: Vec<u64>) -> Vec<u64> {
+    pub fn filter_stored_hours(&self, mut hours: Vec<u64>) -> Vec<u64> {
         let inner = self.inner();
         let running = inner.running.as_ref().map(|(hour, _)| *hour);
         hours.retain(|hour| running == Some(*hour) || inner.hours.contains_key(hour));

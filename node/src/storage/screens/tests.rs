@@ -72,7 +72,7 @@ fn returning_node_backfills_missing_minutes() {
     let lacking = here.lacking(now);
     assert_eq!(lacking[..2], [(BEGUN + HOUR_MS, 10), (BEGUN, 20)]);
     // The peer reads only those hours of the requested month that it has.
-    let hours = there.kept_of(lacking.iter().map(|(hour, _)| *hour).collect());
+    let hours = there.filter_stored_hours(lacking.iter().map(|(hour, _)| *hour).collect());
     assert_eq!(hours, [BEGUN + HOUR_MS, BEGUN]);
     let minutes = hours.into_iter().flat_map(|hour| there.minutes(hour)).collect();
     assert_eq!(here.fill(minutes).unwrap(), 90);
@@ -85,7 +85,7 @@ fn corrupt_file_is_skipped_without_affecting_others() {
     let folder = tempfile::tempdir().unwrap();
     let store = open(&folder);
     keep(&store, BEGUN, BEGUN + 2 * HOUR_MS + 60_000);
-    let file = folder.path().join(SCREEN_FOLDER).join(name(BEGUN));
+    let file = folder.path().join(SCREEN_DIR).join(name(BEGUN));
     let mut bytes = fs::read(&file).unwrap();
     let last = bytes.len() - 1;
     bytes[last] ^= 1;
@@ -112,7 +112,7 @@ fn power_cut_loses_at_most_the_last_minute() {
         let at = |ms| store.at(LogTime(BEGUN + ms)).map(|found| found.at.0 - BEGUN);
         let last = if is_written { MINUTE_MS } else { 50_000 };
         assert_eq!((at(59_999), at(MINUTE_MS)), (Some(50_000), Some(last)), "{bytes} bytes");
-        let files = fs::read_dir(folder.path().join(SCREEN_FOLDER)).unwrap();
+        let files = fs::read_dir(folder.path().join(SCREEN_DIR)).unwrap();
         assert_eq!(files.count(), 1, "{bytes} bytes");
         bytes += 1;
     }
@@ -123,7 +123,7 @@ fn power_cut_loses_at_most_the_last_minute() {
 fn corrupt_or_truncated_file_is_backfilled() {
     let folder = tempfile::tempdir().unwrap();
     keep(&open(&folder), BEGUN, BEGUN + MINUTE_MS + 1);
-    let file = folder.path().join(SCREEN_FOLDER).join(name(BEGUN));
+    let file = folder.path().join(SCREEN_DIR).join(name(BEGUN));
     let good = fs::read(&file).unwrap();
     let lacking =
         |store: &ScreenStore| store.lacking(LogTime(BEGUN + HOUR_MS)).first().copied().unwrap();

@@ -36,7 +36,7 @@ use crate::raft::stored::{
 use crate::seams::{Disk, DiskFile};
 
 /// The snapshots subdirectory of the data directory.
-pub const SNAPSHOT_FOLDER: &str = "snapshots";
+pub const SNAPSHOT_DIR: &str = "snapshots";
 const SUFFIX: &str = ".snap";
 const READ_BYTES: usize = 256 << 10;
 
@@ -100,7 +100,7 @@ impl SnapshotStore {
     ///
     /// Returns [`StorageError::Io`].
     pub fn open(disk: Arc<dyn Disk>) -> Result<Self, StorageError> {
-        framed::remove_temporary(&*disk, SNAPSHOT_FOLDER)?;
+        framed::remove_temporary(&*disk, SNAPSHOT_DIR)?;
         Ok(Self { disk, temporaries: AtomicU64::new(0) })
     }
 
@@ -160,23 +160,23 @@ impl SnapshotStore {
     /// # Errors
     ///
     /// Returns [`StorageError::Io`].
-    pub fn keep_only(&self, snapshot: &Snapshot) -> Result<(), StorageError> {
+    pub fn remove_older_than(&self, snapshot: &Snapshot) -> Result<(), StorageError> {
         let keep = name(&snapshot.meta);
         let older: Vec<_> = self.names()?.into_iter().filter(|name| *name < keep).collect();
         for name in &older {
-            let file = path(SNAPSHOT_FOLDER, name);
+            let file = path(SNAPSHOT_DIR, name);
             self.disk.remove(&file).map_err(StorageError::io("remove", &file))?;
         }
         if !older.is_empty() {
-            let sync = self.disk.sync_folder(SNAPSHOT_FOLDER);
-            sync.map_err(StorageError::io("sync", SNAPSHOT_FOLDER))?;
+            let sync = self.disk.sync_folder(SNAPSHOT_DIR);
+            sync.map_err(StorageError::io("sync", SNAPSHOT_DIR))?;
         }
         Ok(())
     }
 
     fn names(&self) -> Result<Vec<String>, StorageError> {
-        let names = self.disk.list(SNAPSHOT_FOLDER);
-        let mut names = names.map_err(StorageError::io("list", SNAPSHOT_FOLDER))?;
+        let names = self.disk.list(SNAPSHOT_DIR);
+        let mut names = names.map_err(StorageError::io("list", SNAPSHOT_DIR))?;
         names.retain(|name| name.ends_with(SUFFIX));
         Ok(names)
     }
@@ -185,7 +185,7 @@ impl SnapshotStore {
         // Number the files, since one snapshot may be written while another is received.
         let number = self.temporaries.fetch_add(1, Ordering::Relaxed);
         let name = format!("{name}.{number}{TEMPORARY}");
-        let full = path(SNAPSHOT_FOLDER, &name);
+        let full = path(SNAPSHOT_DIR, &name);
         let file = self.disk.create(&full).map_err(StorageError::io("create", &full))?;
         Ok(TemporaryFile { disk: self.disk.clone(), name, file: Some(file) })
     }
@@ -200,7 +200,7 @@ struct TemporaryFile {
 
 impl TemporaryFile {
     fn path(&self) -> String {
-        path(SNAPSHOT_FOLDER, &self.name)
+        path(SNAPSHOT_DIR, &self.name)
     }
 
     fn write(&mut self, at: u64, bytes: &[u8]) -> Result<(), StorageError> {
@@ -215,7 +215,7 @@ impl TemporaryFile {
         let Some(mut file) = self.file.take() else { return Err(closed(&path)) };
         let synced = file.sync().map_err(StorageError::io("sync", &path));
         let published =
-            synced.and_then(|()| framed::publish(&*self.disk, SNAPSHOT_FOLDER, &self.name, name));
+            synced.and_then(|()| framed::publish(&*self.disk, SNAPSHOT_DIR, &self.name, name));
         if published.is_err() {
             self.file = Some(file);
         }
@@ -302,7 +302,7 @@ impl SnapshotReceiver {
     ///
     /// # Errors
     ///
-    /// Returns [`StorageError::SnapshotRefused`] if the bytes are not a valid snapshot, or
+    /// Returns [`StorageError::SnapshotRejected`] if the bytes are not a valid snapshot, or
     /// [`StorageError::NewerVersion`], [`StorageError::OlderVersion`] or [`StorageError::Io`].
     pub fn finish(self) -> Result<Snapshot, StorageError> {
         let disk = self.file.disk.clone();
@@ -312,7 +312,7 @@ impl SnapshotReceiver {
         });
         let received = received.map_err(|error| match error {
             StorageError::SnapshotDamaged { file, what } => {
-                StorageError::SnapshotRefused { file, what }
+                StorageError::SnapshotRejected { file, what }
             }
             other => other,
         })?;
@@ -335,7 +335,7 @@ pub struct Snapshot {
 
 impl Snapshot {
     fn open(disk: &dyn Disk, name: &str) -> Result<Self, StorageError> {
-        let path = path(SNAPSHOT_FOLDER, name);
+        let path = path(SNAPSHOT_DIR, name);
         let file = disk.open(&path).map_err(StorageError::io("open", &path))?;
         let length = file.length().map_err(StorageError::io("read", &path))?;
         let (head, payload_at) = FORMAT.read(&*file, &path)?;

@@ -45,7 +45,7 @@ fn raw(snapshot: &Snapshot) -> Vec<u8> {
 }
 
 fn files(folder: &tempfile::TempDir) -> Vec<String> {
-    RealDisk::new(folder.path()).list(SNAPSHOT_FOLDER).unwrap()
+    RealDisk::new(folder.path()).list(SNAPSHOT_DIR).unwrap()
 }
 
 #[test]
@@ -77,7 +77,7 @@ fn removed_snapshots_stay_readable_while_open() {
     let old = write(&store, 1, b"old");
     let new = write(&store, 2, b"new");
     let newest = write(&store, 3, b"newest");
-    store.keep_only(&new).unwrap();
+    store.remove_older_than(&new).unwrap();
     assert_eq!(files(&folder), [name(&new.meta), name(&newest.meta)]);
     assert_eq!(payload(&old).unwrap(), b"old");
 }
@@ -93,7 +93,7 @@ fn unfinished_snapshot_is_discarded() {
     assert_eq!(files(&folder).len(), 0);
 
     // A file left by a crash.
-    fs::write(folder.path().join(SNAPSHOT_FOLDER).join("1.snap.0.tmp"), b"half").unwrap();
+    fs::write(folder.path().join(SNAPSHOT_DIR).join("1.snap.0.tmp"), b"half").unwrap();
     SnapshotStore::open(Arc::new(RealDisk::new(folder.path()))).unwrap();
     assert_eq!(files(&folder).len(), 0);
 }
@@ -132,7 +132,7 @@ fn any_corrupt_byte_is_detected() {
     let (folder, store) = new_store();
     let snapshot = write(&store, 5, b"the state of the contact centre");
     let good = raw(&snapshot);
-    let path = folder.path().join(SNAPSHOT_FOLDER).join(name(&snapshot.meta));
+    let path = folder.path().join(SNAPSHOT_DIR).join(name(&snapshot.meta));
     let file = fs::OpenOptions::new().write(true).open(path).unwrap();
     for at in 0..good.len() {
         file.write_all_at(&[good[at] ^ 0x20], at as u64).unwrap();

@@ -7,7 +7,7 @@ use acd::ids::{AgentId, PrincipalId, SessionEpoch};
 use proto::api::v1::desktop_event::Why;
 use proto::api::v1::{DesktopEvent, IngressEvent};
 
-use super::{Connected, NoPlace, OpenSession, STREAMS_PER_INGRESS_MAX, Stream, index_of};
+use super::{Connected, OpenSession, STREAMS_PER_INGRESS_MAX, Stream, StreamRejection, index_of};
 use crate::streams::desktop_view::{self, DesktopView};
 use crate::streams::outbox::Outbox;
 
@@ -40,11 +40,11 @@ impl Joining {
     /// Records that a login's outcome will remain unknown.
     pub(in crate::streams) fn doubt(&self) {
         let mut routes = self.connected.routes();
-        routes.doubt_agent(self.connected.state.view().centre(), &self.agent);
+        routes.record_in_doubt_login(self.connected.state.view().centre(), &self.agent);
     }
 
     /// Records that the last login attempt failed.
-    pub(in crate::streams) fn came_to_nothing(&mut self) {
+    pub(in crate::streams) fn on_login_failed(&mut self) {
         self.in_doubt = false;
     }
 
@@ -89,7 +89,7 @@ impl Joining {
         };
         self.session = None;
         routes.end_session(&self.agent, index, Why::TakenOver, None);
-        outbox.tell_anew(opened);
+        outbox.replace_queued(opened);
         routes.sessions.insert(self.agent.clone(), OpenSession { epoch, shown, outbox });
         routes.taken += 1;
         drop(routes);
@@ -112,13 +112,13 @@ impl Drop for Joining {
             }
         }
         if let Some(epoch) = self.session {
-            self.connected.reports.session_lost(self.agent.clone(), epoch);
+            self.connected.reports.on_session_lost(self.agent.clone(), epoch);
         }
         let view = self.connected.state.view();
         if self.in_doubt {
-            routes.doubt_agent(view.centre(), &self.agent);
+            routes.record_in_doubt_login(view.centre(), &self.agent);
         }
-        routes.check_doubt(&self.connected, view.centre(), &self.agent);
+        routes.check_in_doubt_login(&self.connected, view.centre(), &self.agent);
     }
 }
 
@@ -136,7 +136,7 @@ impl SessionGuard {
     }
 
     /// Records that the cluster already knows that the session has ended.
-    pub(in crate::streams) fn logged_out(&mut self) {
+    pub(in crate::streams) fn mark_logged_out(&mut self) {
         self.is_over = true;
     }
 }
@@ -151,7 +151,7 @@ impl Drop for SessionGuard {
         routes.sessions.remove(&self.agent);
         if !self.is_over {
             tracing::debug!(agent = %self.agent, epoch = self.epoch.0, "session lost: its stream broke");
-            self.connected.reports.session_lost(self.agent.clone(), self.epoch);
+            self.connected.reports.on_session_lost(self.agent.clone(), self.epoch);
         }
     }
 }
@@ -159,7 +159,7 @@ impl Drop for SessionGuard {
 // -- Ingresses ------------------------------------------------------------------------------------
 
 /// An ingress stream that is being opened.
-pub(in crate::streams) struct Attaching {
+pub(in crate::streams) struct AttachGuard {
     connected: Arc<Connected>,
     ingress: PrincipalId,
     in_doubt: bool,
@@ -174,24 +174,24 @@ impl Connected {
     pub(in crate::streams) fn attaching(
         self: &Arc<Self>,
         ingress: PrincipalId,
-    ) -> Result<Attaching, NoPlace> {
+    ) -> Result<AttachGuard, StreamRejection> {
         let mut routes = self.routes();
         if routes.is_closed {
-            return Err(NoPlace::Closed);
+            return Err(StreamRejection::Closed);
         }
         let front_end = routes.ingresses.entry(ingress.clone()).or_default();
         if front_end.attaching + front_end.streams.len() >= STREAMS_PER_INGRESS_MAX {
-            return Err(NoPlace::TooMany);
+            return Err(StreamRejection::TooMany);
         }
         front_end.attaching += 1;
         drop(routes);
-        self.reports.stream_is_back(&ingress);
-        Ok(Attaching { connected: self.clone(), ingress, in_doubt: false })
+        self.reports.cancel_stream_report(&ingress);
+        Ok(AttachGuard { connected: self.clone(), ingress, in_doubt: false })
     }
 
     /// Runs `act` if the ingress has no open or opening stream here, holding a lock that prevents
     /// new ones. Returns whether it ran.
-    pub(in crate::streams) fn if_without_streams(
+    pub(in crate::streams) fn run_if_no_streams(
         &self,
         ingress: &PrincipalId,
         act: impl FnOnce(),
@@ -205,7 +205,7 @@ impl Connected {
     }
 }
 
-impl Attaching {
+impl AttachGuard {
     /// Records that the stream is being reported to the cluster.
     pub(in crate::streams) fn sent(&mut self) {
         self.in_doubt = true;
@@ -246,7 +246,7 @@ impl Attaching {
     }
 }
 
-impl Drop for Attaching {
+impl Drop for AttachGuard {
     fn drop(&mut self) {
         let mut routes = self.connected.routes();
         // A principal without roles cannot attach.
@@ -256,7 +256,7 @@ impl Drop for Attaching {
         }
         if let Some(front_end) = routes.ingresses.get_mut(&self.ingress) {
             front_end.attaching -= 1;
-            routes.stream_is_gone(&self.connected.reports, &self.ingress);
+            routes.on_stream_closed(&self.connected.reports, &self.ingress);
         }
     }
 }
@@ -278,7 +278,7 @@ impl Drop for StreamGuard {
         front_end.streams.retain(|stream| stream.number != self.number);
         if front_end.streams.len() < before {
             tracing::debug!(ingress = %self.ingress, "stream of a front end closed");
-            routes.stream_is_gone(&self.connected.reports, &self.ingress);
+            routes.on_stream_closed(&self.connected.reports, &self.ingress);
         }
     }
 }

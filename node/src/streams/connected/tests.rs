@@ -115,7 +115,7 @@ impl Scene {
         while let Some(next) = self.watch.next().now_or_never() {
             match next {
                 Ok(entry) => self.connected.tell(&entry),
-                Err(Ended::Compacted) => self.watch = self.connected.list_anew(),
+                Err(Ended::Compacted) => self.watch = self.connected.resync_all(),
                 Err(other) => panic!("{other}"),
             }
         }
@@ -135,7 +135,7 @@ impl Scene {
         let mut joining = self.connected.joining(agent(id));
         joining.sent();
         joining.opened(self.log_in(id, HERE));
-        let outbox = Arc::new(Outbox::new(DESKTOP_WAITING_MAX));
+        let outbox = Arc::new(Outbox::new(DESKTOP_OUTBOX_MAX));
         (joining.take_place(outbox.clone()).unwrap(), outbox)
     }
 
@@ -145,7 +145,7 @@ impl Scene {
         attaching.sent();
         self.must(ingress, ContactCommand::Attach { ingress: principal(ingress), node: HERE });
         attaching.answered();
-        let outbox = Arc::new(Outbox::new(INGRESS_WAITING_MAX));
+        let outbox = Arc::new(Outbox::new(INGRESS_OUTBOX_MAX));
         (attaching.take_place(outbox.clone()).unwrap(), outbox)
     }
 
@@ -414,7 +414,7 @@ fn takeover_before_registration_is_reported() {
     joining.sent();
     joining.opened(scene.log_in("anna", HERE));
     scene.log_in("anna", ELSEWHERE);
-    let outbox = Arc::new(Outbox::new(DESKTOP_WAITING_MAX));
+    let outbox = Arc::new(Outbox::new(DESKTOP_OUTBOX_MAX));
     assert_eq!(joining.take_place(outbox).err(), Some(Why::TakenOver));
 }
 
@@ -463,7 +463,7 @@ async fn slow_desktop_is_disconnected_without_affecting_others() {
     let (place, anna) = scene.open("anna");
     let (_other, petro) = scene.open("petro");
     let epoch = place.epoch();
-    for _ in 0..DESKTOP_WAITING_MAX {
+    for _ in 0..DESKTOP_OUTBOX_MAX {
         scene.ready("anna", epoch);
         scene.pump();
         let reason = label("lunch");
@@ -536,9 +536,9 @@ fn shutdown_notifies_connections_and_rejects_new_ones() {
     scene.connected.close();
     assert_eq!(told(&anna), ["opened", "NodeEnding"]);
     assert_eq!(heard(&edge), ["Unavailable"]);
-    assert_eq!(scene.connected.attaching(principal("rim")).err(), Some(NoPlace::Closed));
+    assert_eq!(scene.connected.attaching(principal("rim")).err(), Some(StreamRejection::Closed));
     let mut joining = scene.connected.joining(agent("petro"));
     joining.opened(scene.log_in("petro", HERE));
-    let outbox = Arc::new(Outbox::new(DESKTOP_WAITING_MAX));
+    let outbox = Arc::new(Outbox::new(DESKTOP_OUTBOX_MAX));
     assert_eq!(joining.take_place(outbox).err(), Some(Why::NodeEnding));
 }

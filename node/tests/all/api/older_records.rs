@@ -20,8 +20,8 @@ use node::identity::node_name;
 use node::rpc::{Channel, Dial, Timer};
 use node::seams::{RealDisk, SystemClock, WallClock};
 use node::setup::Setup;
-use node::storage::events::KeepEvents;
-use node::storage::records::{RECORD_FOLDER, segment_file};
+use node::storage::events::EventRetention;
+use node::storage::records::{RECORD_DIR, segment_file};
 use node::storage::screens::{KeptScreen, ScreenStore};
 use openraft_rt::watch::WatchReceiver;
 use prost::Message;
@@ -139,7 +139,7 @@ async fn new_and_lagging_nodes_report_gaps_until_backfilled() {
     // Make the records of the other nodes temporarily unreadable.
     let folders = [1, 2].map(|number| {
         let aside = cluster.folder.path().join(format!("aside-{number}"));
-        (cluster.data(number).join(RECORD_FOLDER), aside)
+        (cluster.data(number).join(RECORD_DIR), aside)
     });
     folders.iter().for_each(|(records, aside)| move_files(records, aside));
     cluster.start(away).await;
@@ -186,7 +186,7 @@ async fn new_and_lagging_nodes_report_gaps_until_backfilled() {
 /// Simulates a week on a stopped sole voter, with two calls and one administrative command at noon
 /// each day. Then sets retention rules and erases one of the two customers.
 async fn let_a_week_pass(data: &Path, noon: impl Fn(u64) -> LogTime, customers: [&str; 2]) {
-    let keep = KeepEvents { time: Millis::days(3), bytes: 1 << 30 };
+    let keep = EventRetention { time: Millis::days(3), bytes: 1 << 30 };
     let mut replica = Replica::open(data, keep).await;
     for day in 1..=7 {
         let at = |seconds| noon(day).plus(Millis::seconds(seconds));

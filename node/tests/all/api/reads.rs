@@ -254,7 +254,7 @@ async fn cluster_status_lists_nodes_and_sites() {
     let get = async || patiently(async || reads.clone().get_cluster(request).await).await;
     // Nodes probe their peers every second, and request link statistics only while these are
     // watched.
-    centre.cluster.node(follows).neighbours().watch_lines();
+    centre.cluster.node(follows).neighbours().watch_links();
     let (told, own_hash) = answered("all are heard, and have told of their lines", async || {
         let told = get().await;
         let api::ClusterStatus { nodes, lines, .. } = told.cluster.as_ref().unwrap();

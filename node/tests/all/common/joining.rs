@@ -8,8 +8,8 @@ use acd::site::NodeRole;
 use acd::time::Millis;
 use data_encoding::BASE64URL_NOPAD;
 use node::TokioRuntime;
-use node::daemon::{Daemon, make_disk};
-use node::founding::{AUTHORITY_FILE, Founded};
+use node::daemon::{Daemon, create_data_dir};
+use node::founding::{AUTHORITY_FILE, NewCluster};
 use node::identity::{Authority, ClusterId, sha256};
 use node::joining::{JoinError, Joined, Pending, Token, TokenKey, ask};
 use node::seams::{SystemClock, TcpAcceptor, TcpConnector, WallClock};
@@ -31,7 +31,7 @@ pub async fn found(sites: &[&str]) -> Cluster {
 
 /// Like [`found`], with more settings in each `node.toml`.
 pub async fn found_with(sites: &[&str], settings: &str) -> Cluster {
-    let keep = |founded: &Founded, folder: &Path| {
+    let keep = |founded: &NewCluster, folder: &Path| {
         if folder.ends_with("node-1") {
             founded.authority.save(&folder.join(AUTHORITY_FILE)).unwrap();
         }
@@ -135,7 +135,7 @@ impl Joiner {
             incarnation: pending.incarnation,
             site: joined.site.to_string(),
         };
-        make_disk(&config, &marker).await.unwrap();
+        create_data_dir(&config, &marker).await.unwrap();
         pending.end().unwrap();
     }
 

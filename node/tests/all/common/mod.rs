@@ -22,7 +22,7 @@ use node::TokioRuntime;
 use node::config::Profile;
 use node::daemon::Daemon;
 use node::drill::Fence;
-use node::founding::{CONFIG_FILE, Founded, Plan, PlannedNode, Terms};
+use node::founding::{CONFIG_FILE, NewCluster, Plan, PlannedNode, Terms};
 use node::identity::{Credentials, Identity, Validity, client_config, node_name};
 use node::peers::{Directory, Patience, Peers};
 use node::raft::Member;
@@ -98,7 +98,7 @@ pub fn host() -> Ipv4Addr {
 
 pub struct Cluster {
     pub folder: tempfile::TempDir,
-    pub founded: Founded,
+    pub founded: NewCluster,
     pub running: Vec<Option<Daemon>>,
 }
 
@@ -121,7 +121,7 @@ pub struct How<'a> {
     /// The highest feature level that the nodes support.
     pub rules: u32,
     /// Hook that prepares each node's directory before it starts.
-    pub prepare: &'a dyn Fn(&Founded, &Path),
+    pub prepare: &'a dyn Fn(&NewCluster, &Path),
 }
 
 impl Default for How<'_> {
@@ -161,7 +161,7 @@ impl Cluster {
         let plan =
             Plan { cluster: label("Test"), admin: principal(ADMIN), profile, replay: false, nodes };
         let terms = Terms { nodes: valid, others: validity() };
-        let founded = Founded::from_plan(&plan, terms, &mut rand::rng()).unwrap();
+        let founded = NewCluster::from_plan(&plan, terms, &mut rand::rng()).unwrap();
         let folder = tempfile::tempdir().unwrap();
         let mut cluster = Self { folder, founded, running: Vec::new() };
         cluster.founded.write(&cluster.folder.path().join("all")).unwrap();

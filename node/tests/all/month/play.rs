@@ -13,7 +13,7 @@ use acd::config::{
 use acd::ids::{AgentId, NodeId, PrincipalId, QueueId, SiteId};
 use acd::roles::{Role, Roles};
 use acd::time::{LogTime, Millis};
-use node::storage::events::KeepEvents;
+use node::storage::events::EventRetention;
 use test_support::{label, principal};
 
 use super::chance::Dice;
@@ -72,7 +72,7 @@ struct Player {
 /// midnight in log time.
 pub async fn play(data: &Path, plan: &Plan) -> Played {
     // Reports do not need events, which would fill gigabytes.
-    let replica = Replica::open(data, KeepEvents { time: Millis::hours(1), bytes: 0 }).await;
+    let replica = Replica::open(data, EventRetention { time: Millis::hours(1), bytes: 0 }).await;
     let now = replica.now();
     let day = Millis::days(1).0;
     let from = LogTime((now.0 / day + 1) * day);

@@ -17,7 +17,7 @@ use node::TokioRuntime;
 use node::raft::{Entry, EntryBytes, LogId, Payload, Types};
 use node::replica::{Applied, Machine, Observer, Parts, SegmentWriter, State};
 use node::seams::RealDisk;
-use node::storage::events::{EventStore, KeepEvents};
+use node::storage::events::{EventRetention, EventStore};
 use node::storage::{FileLog, LogSettings, RecordStore, SnapshotStore, SortedIndex};
 use openraft::storage::{RaftLogReader, RaftLogStorage, RaftSnapshotBuilder, RaftStateMachine};
 
@@ -64,7 +64,7 @@ pub struct Replica {
 impl Replica {
     /// Opens the data directory of a stopped single-node cluster. `keep` sets the retention of
     /// events on disk.
-    pub async fn open(data: &Path, keep: KeepEvents) -> Self {
+    pub async fn open(data: &Path, keep: EventRetention) -> Self {
         let disk = RealDisk::new(data);
         let mut log = FileLog::<TokioRuntime>::open(&disk, LogSettings::default()).expect("a log");
         let index = SortedIndex::open(disk.clone()).expect("an index");

@@ -74,7 +74,7 @@ impl Agent {
     async fn next_ring(&self, floor: &Floor) -> Option<Call> {
         floor.idle();
         let ring = loop {
-            if let Ok(ring) = timeout(LOOK_UP, self.phone.until_rings()).await {
+            if let Ok(ring) = timeout(LOOK_UP, self.phone.next_incoming_call()).await {
                 break Some(ring);
             }
             if floor.is_closed() || floor.has_key(&self.name) {

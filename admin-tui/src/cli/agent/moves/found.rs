@@ -24,7 +24,7 @@ pub(super) async fn find(client: Client, args: &AgentMoveArgs) -> Result<Found, 
         queues.queues.iter().filter_map(|q| Some(q.config.as_ref()?.id.as_str())).collect();
     for queue in args.queues() {
         if !ids.contains(queue.as_str()) {
-            return Err(not_there(
+            return Err(not_found(
                 tr!("there is no queue {queue}", queue),
                 tr!("the cluster has no queue with this id"),
                 tr!("`quorumcall queue list` shows what there is"),
@@ -35,7 +35,7 @@ pub(super) async fn find(client: Client, args: &AgentMoveArgs) -> Result<Found, 
         let told = client.ask(api::GetClusterRequest { linearizable: true }).await?;
         let sites = told.cluster.unwrap_or_default().sites;
         if !sites.iter().any(|there| there.id == site.as_str()) {
-            return Err(not_there(
+            return Err(not_found(
                 tr!("there is no site {site}", site),
                 tr!("the cluster has no site with this id"),
                 tr!("`quorumcall site list` shows what there is"),
@@ -45,7 +45,7 @@ pub(super) async fn find(client: Client, args: &AgentMoveArgs) -> Result<Found, 
     Ok(Found { freshness: queues.freshness, agents, queues: queues.queues })
 }
 
-fn not_there(what: String, why: &str, remedy: &str) -> Failure {
+fn not_found(what: String, why: &str, remedy: &str) -> Failure {
     let code = ErrorCode::NotFound;
     Failure::new(code, what, why, remedy)
 }

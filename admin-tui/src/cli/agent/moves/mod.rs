@@ -18,16 +18,16 @@ use clap::{ArgGroup, Args};
 use language::tr;
 
 use super::each::{failure_of, send_each};
-use super::who::WhoArgs;
+use super::who::AgentSelectionArgs;
 use crate::cli::consent::{Ask, Consent};
 use crate::cli::flow::{Flow, Proposal};
 use crate::cli::forecast::Forecast;
 use crate::cli::length::{Begun, Length};
 use crate::cli::outcome::Outcome;
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::{Answer, Failure};
 use crate::options::Options;
-use crate::output::{Freshness, Printed, print};
+use crate::output::{Freshness, Printable, print};
 use crate::terminal::Terminal;
 use crate::values::{parse_queue, parse_site};
 use found::Found;
@@ -39,7 +39,7 @@ use plan::MovePlan;
 pub struct AgentMoveArgs {
     /// Who is moved.
     #[command(flatten)]
-    pub who: WhoArgs,
+    pub who: AgentSelectionArgs,
     /// The queue to serve, in place of --from or of all their queues.
     #[arg(long, value_name = "QUEUE", value_parser = parse_queue)]
     pub to: Option<QueueId>,
@@ -92,9 +92,9 @@ pub(super) fn run(
     args: &AgentMoveArgs,
     terminal: &mut dyn Terminal,
 ) -> Result<Answer, Failure> {
-    let conversation = Conversation::open(options)?;
+    let conversation = ClusterConnection::open(options)?;
     if let Some(length) = args.length {
-        length.learn_clock(&conversation)?;
+        length.fetch_time_zone(&conversation)?;
     }
     let Found { freshness, agents, queues } =
         conversation.ask(|client| found::find(client, args))?;
@@ -135,7 +135,7 @@ pub(super) fn run(
         let agents: Vec<_> = to_do.iter().map(|row| plan.row(*row).agent.as_str()).collect();
         let failure = failure_of(&agents, &sent, tr!("moved"));
         for (row, sent) in to_do.iter().zip(sent) {
-            plan.note(*row, sent.map_or_else(Outcome::not_tried, |sent| sent.outcome()));
+            plan.note(*row, sent.map_or_else(Outcome::skipped, |sent| sent.outcome()));
         }
         Ok(failure)
     })

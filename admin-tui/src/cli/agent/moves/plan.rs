@@ -14,11 +14,11 @@ use serde::Serialize;
 
 use super::super::row::{AgentRow, in_words, queues_text};
 use super::AgentMoveArgs;
-use crate::cli::forecast::{Forecast, offered_words, uncertain};
+use crate::cli::forecast::{Forecast, offered_words, preview_caveat};
 use crate::cli::outcome::Outcome;
 use crate::failure::{ErrorCode, Failure};
 use crate::output::{
-    AgentCounts, Freshness, Printed, Table, ahead, incomplete, left, plain, right,
+    AgentCounts, Freshness, Printable, Table, ahead, incomplete, left, plain, right,
 };
 
 /// The agents to move, with the outcome of each.
@@ -122,7 +122,7 @@ impl MovePlan {
 
     /// Adds the previewed effects of the move. `queues` is the current state of the queues.
     pub(super) fn foretell(&mut self, forecast: Option<&Forecast>, queues: &[api::QueueStatus]) {
-        self.doubt = uncertain(forecast);
+        self.doubt = preview_caveat(forecast);
         let Some(forecast) = forecast else { return };
         self.offered = Some(forecast.offered());
         let waiting: BTreeMap<_, _> = queues
@@ -255,17 +255,17 @@ fn by_queue(queues: &[stored::Assignment]) -> BTreeMap<String, u32> {
     queues.iter().map(|a| (a.queue.clone(), a.grade)).collect()
 }
 
-impl Printed for MovePlan {
+impl Printable for MovePlan {
     fn table(&self) -> String {
         let now_ms = self.freshness.now_ms;
         let mut agents = Table::new([
             left("AGENT"),
             left("SITE"),
-            left("STATE").for_people(),
+            left("STATE").human_only(),
             left("PRESENCE").for_programs(),
             right("CONTACTS").for_programs(),
-            left("SERVES").of_lists(),
-            left("THEN").of_lists(),
+            left("SERVES").wrappable(),
+            left("THEN").wrappable(),
             left("OUTCOME"),
         ]);
         let mut notes = String::new();

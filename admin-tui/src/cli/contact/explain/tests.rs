@@ -145,14 +145,14 @@ fn next_event_is_identified_by_its_time() {
 
 #[test]
 fn queue_position_is_explained_by_head_start() {
-    assert_eq!(place_text(5_000, 5_000), "its place is by its arrival");
-    assert_eq!(place_text(100_000, 10_000), "its place is as if it had arrived 1m 30s earlier");
+    assert_eq!(position_text(5_000, 5_000), "its place is by its arrival");
+    assert_eq!(position_text(100_000, 10_000), "its place is as if it had arrived 1m 30s earlier");
     let strict = acd::limits::HEAD_START_STRICT.0;
     assert_eq!(
-        place_text(NOW, (NOW - strict) as i64),
+        position_text(NOW, (NOW - strict) as i64),
         "its place is before all without strict priority"
     );
-    assert_eq!(place_text(0, -5), "its place is before all without strict priority");
+    assert_eq!(position_text(0, -5), "its place is before all without strict priority");
 }
 
 #[test]

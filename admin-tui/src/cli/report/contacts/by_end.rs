@@ -8,18 +8,18 @@ use acd::time::Millis;
 use proto::api::v1 as api;
 
 use super::{Clock, Recorded, Records};
-use crate::conversation::Conversation;
+use crate::conversation::ClusterConnection;
 use crate::failure::Failure;
 
 /// The valid lengths of a number suffix. A shorter suffix would match too many numbers.
-const LAST_DIGITS: RangeInclusive<usize> = 3..=15;
+const SUFFIX_DIGITS: RangeInclusive<usize> = 3..=15;
 /// From this length on, leading zeros are treated as a dialling prefix rather than part of the
 /// number.
 const NATIONAL_DIGITS: usize = 7;
 /// The default search period. It is limited because the node scans every contact in it.
-const ENDING_WITHIN: Millis = Millis::days(30);
+const SUFFIX_SEARCH_WINDOW: Millis = Millis::days(30);
 /// The maximum number of contacts examined in a suffix search.
-const ENDING_MAX: usize = 1_000;
+const SUFFIX_SEARCH_MAX: usize = 1_000;
 
 /// Returns the suffix to search for, or `None` if `customer` is not a partial number.
 fn last_digits(customer: &str) -> Option<String> {
@@ -27,7 +27,7 @@ fn last_digits(customer: &str) -> Option<String> {
     let national = written.trim_start_matches('0');
     let digits = if written.len() < NATIONAL_DIGITS { written.as_str() } else { national };
     let are_digits = digits.bytes().all(|byte| byte.is_ascii_digit());
-    (LAST_DIGITS.contains(&digits.len()) && are_digits).then(|| digits.to_owned())
+    (SUFFIX_DIGITS.contains(&digits.len()) && are_digits).then(|| digits.to_owned())
 }
 
 impl Recorded {
@@ -45,8 +45,8 @@ impl Recorded {
 impl Records {
     /// Like [`read`](Self::read), but falls back to a suffix search if the named customer has no
     /// records. Users remember the last few digits, and gateways add country codes.
-    pub(in crate::cli) fn read_by_end(
-        conversation: &Conversation,
+    pub(in crate::cli) fn read_by_suffix(
+        conversation: &ClusterConnection,
         request: api::ListRecordsRequest,
         last: usize,
         clock: Clock,
@@ -59,12 +59,12 @@ impl Records {
             customer: None,
             text: Some(digits.clone()),
             from_ms: match request.from_ms {
-                0 => named.clock.before(ENDING_WITHIN),
+                0 => named.clock.before(SUFFIX_SEARCH_WINDOW),
                 from_ms => from_ms,
             },
             ..request
         };
-        let mut found = Self::read(conversation, request, ENDING_MAX, named.clock)?;
+        let mut found = Self::read(conversation, request, SUFFIX_SEARCH_MAX, named.clock)?;
         found.contacts.retain(|recorded| recorded.numbers_ending(&digits).next().is_some());
         let surplus = found.contacts.len().saturating_sub(last);
         found.contacts.drain(..surplus);

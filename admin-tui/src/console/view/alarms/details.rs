@@ -14,16 +14,16 @@ use crate::console::view::layout::body;
 use crate::console::view::page::wrapped;
 
 /// Minimum view height for showing the alarm's meaning.
-const HEIGHT_ROOMY: u16 = 16;
+const MEANING_HEIGHT_MIN: u16 = 16;
 /// Height of the details pane in tall and short views.
-const LINES: [u16; 2] = [8, 3];
+const PANE_HEIGHTS: [u16; 2] = [8, 3];
 /// Maximum lines for the meaning, leaving room for the rule, the command and the owner.
-const MEANING_MAX: usize = 5;
+const MEANING_LINES_MAX: usize = 5;
 /// Column at which the text after a key hint starts.
-const COMMAND_AT: u16 = 3;
+const COMMAND_COLUMN: u16 = 3;
 
-fn is_roomy(area: Rect) -> bool {
-    area.height >= HEIGHT_ROOMY
+fn is_tall(area: Rect) -> bool {
+    area.height >= MEANING_HEIGHT_MIN
 }
 
 /// Returns the screen area of the list, above the details.
@@ -32,7 +32,7 @@ pub(in crate::console::view) fn list_area(size: (u16, u16)) -> Rect {
 }
 
 fn above(area: Rect) -> Rect {
-    let below = if is_roomy(area) { LINES[0] } else { LINES[1] };
+    let below = if is_tall(area) { PANE_HEIGHTS[0] } else { PANE_HEIGHTS[1] };
     Rect { height: area.height.saturating_sub(below), ..area }
 }
 
@@ -46,19 +46,19 @@ pub(in crate::console::view) fn draw(
     let area = canvas.area;
     let above = above(area);
     list::draw(&mut canvas.part(above), listing, place);
-    let selected = place.selected.as_ref().filter(|_| place.is_in_sight(listing));
+    let selected = place.selected.as_ref().filter(|_| place.is_selection_loaded(listing));
     let alarm = board.alarms.iter().find(|alarm| Some(&alarm.id) == selected);
     let Some(alarm) = alarm else { return };
     let below = Rect { y: above.bottom(), height: area.height - above.height, ..area };
     let canvas = &mut canvas.part(below);
     let width = usize::from(area.width);
     let mut y = 0;
-    if is_roomy(area) {
+    if is_tall(area) {
         canvas.rule(0);
         y = 1;
         let meaning = first_step::meaning(model, &alarm.id);
         for (line, tone) in
-            wrapped(meaning.into(), width, Tone::Plain).into_iter().take(MEANING_MAX)
+            wrapped(meaning.into(), width, Tone::Plain).into_iter().take(MEANING_LINES_MAX)
         {
             canvas.text(0, y, area.width, &line, tone);
             y += 1;
@@ -67,7 +67,7 @@ pub(in crate::console::view) fn draw(
     if let Some(line) = first_step::of(model, &alarm.id) {
         let line = line.replace(" _", " …");
         canvas.text(0, y, 1, "d", Tone::Key);
-        canvas.text(COMMAND_AT, y, area.width, &line, Tone::Title);
+        canvas.text(COMMAND_COLUMN, y, area.width, &line, Tone::Title);
         y += 1;
     }
     let now_ms = board.now_ms(model.now);
@@ -80,9 +80,9 @@ pub(in crate::console::view) fn draw(
         None => who,
     };
     canvas.text(0, y, 1, "a", Tone::Key);
-    let room = width.saturating_sub(COMMAND_AT.into());
+    let room = width.saturating_sub(COMMAND_COLUMN.into());
     for (line, tone) in wrapped(known.into(), room, Tone::Plain) {
-        canvas.text(COMMAND_AT, y, area.width, &line, tone);
+        canvas.text(COMMAND_COLUMN, y, area.width, &line, tone);
         y += 1;
     }
 }

@@ -11,7 +11,7 @@ use crate::console::theme::Tone;
 use crate::output::duration;
 
 /// Marks a phase as reached, even if its time is unknown.
-fn reached(phase: Phase) -> Phase {
+fn mark_reached(phase: Phase) -> Phase {
     match phase.at_ms {
         Some(_) => phase,
         None => Phase { after: String::new(), tone: Tone::Plain, ..phase },
@@ -19,7 +19,7 @@ fn reached(phase: Phase) -> Phase {
 }
 
 /// Marks a phase as due in `left_ms`.
-fn ahead(phase: Phase, left_ms: u64) -> Phase {
+fn mark_due(phase: Phase, left_ms: u64) -> Phase {
     let left = duration(left_ms.next_multiple_of(1_000));
     Phase { after: tr!("in {left}", left), ..phase }
 }
@@ -38,9 +38,9 @@ pub(super) fn phases(board: &Board, course: &Course, now_ms: u64) -> Vec<Phase> 
     let offers = match &row.drain {
         Some(drain) if !drain.deadline_passed && !is_drained => {
             let remark = tr!("then offers go back to their places");
-            ahead(offers(remark), drain.deadline_ms.saturating_sub(now_ms))
+            mark_due(offers(remark), drain.deadline_ms.saturating_sub(now_ms))
         }
-        _ => reached(offers("")),
+        _ => mark_reached(offers("")),
     };
     let state = fixed("drained");
     let drained = |remark: &str| {
@@ -48,7 +48,7 @@ pub(super) fn phases(board: &Board, course: &Course, now_ms: u64) -> Vec<Phase> 
     };
     let (engaged, waiting) = (row.engaged, row.waiting);
     let drained = match is_drained {
-        true => reached(drained("")),
+        true => mark_reached(drained("")),
         false => drained(&tr!(
             "{engaged} left there, {waiting} waits" | "{engaged} left there, {waiting} wait",
             waiting,
@@ -59,11 +59,11 @@ pub(super) fn phases(board: &Board, course: &Course, now_ms: u64) -> Vec<Phase> 
     let active = phase("active", course.active_ms, &what, tr!("by hand"));
     let active = Phase { hint: tr!("r in cities (2)"), ..active };
     let active = match &row.drain {
-        Some(drain) if !drain.expired => ahead(active, drain.expiry_ms.saturating_sub(now_ms)),
+        Some(drain) if !drain.expired => mark_due(active, drain.expiry_ms.saturating_sub(now_ms)),
         _ => active,
     };
-    let leader = if is_elsewhere { reached(leader) } else { leader };
-    vec![leader, reached(cordon), offers, drained, active]
+    let leader = if is_elsewhere { mark_reached(leader) } else { leader };
+    vec![leader, mark_reached(cordon), offers, drained, active]
 }
 
 /// Returns a one-line summary of the drain.

@@ -10,7 +10,7 @@ use crate::console::theme::Tone;
 use crate::output::{AgentCounts, BusyCounts};
 
 /// Width of the key hint for the agent list.
-const KEY: u16 = 1;
+const KEY_HINT_WIDTH: u16 = 1;
 /// Cells between two bars.
 const GAP: u16 = 2;
 
@@ -112,7 +112,8 @@ fn all(board: &Board) -> Vec<Bar> {
 /// ```
 fn draw_stacked(canvas: &mut Canvas<'_>, bars: &[Bar]) {
     let all: u32 = bars.iter().map(|bar| bar.count).sum();
-    let x = canvas.parts(KEY, 0, &[(" ", Tone::Plain), (tr!("AGENTS"), Tone::Title)]) + GAP;
+    let x =
+        canvas.parts(KEY_HINT_WIDTH, 0, &[(" ", Tone::Plain), (tr!("AGENTS"), Tone::Title)]) + GAP;
     let words = bars.iter().map(|bar| bar.words.width() as u16 + 1).max().unwrap_or(0);
     let room = canvas.area.width.saturating_sub(x + words);
     for (y, bar) in (0..).zip(bars) {
@@ -134,9 +135,9 @@ fn draw_line(canvas: &mut Canvas<'_>, bars: &[Bar]) {
     let taken = taken.saturating_sub(GAP);
     // Drop the heading if the numbers need the space.
     let heading = format!(" {}  ", tr!("AGENTS"));
-    let fits = KEY + heading.width() as u16 + taken <= width;
+    let fits = KEY_HINT_WIDTH + heading.width() as u16 + taken <= width;
     let heading = if fits { heading.as_str() } else { ": " };
-    let mut x = canvas.parts(KEY, 0, &[(heading, Tone::Title)]);
+    let mut x = canvas.parts(KEY_HINT_WIDTH, 0, &[(heading, Tone::Title)]);
     // Each bar needs a leading space and at least one cell. If they do not fit, show only the
     // numbers.
     let room = width.checked_sub(x + taken + 2 * bars.len() as u16);

@@ -8,13 +8,13 @@ use ratatui::layout::Rect;
 use crate::console::board::Board;
 use crate::console::canvas::Canvas;
 use crate::console::graph::chart;
-use crate::console::hours::QUARTERS;
+use crate::console::hours::INTERVAL_COUNT;
 use crate::console::model::Model;
 use crate::console::theme::Tone;
 use crate::console::view::queues;
 
 /// Lines above a chart: the title and the queue.
-const ABOVE: u16 = 2;
+const HEADER_LINES: u16 = 2;
 /// A shorter chart would add nothing to the sparkline in the list.
 const LINES_MIN: u16 = 4;
 const LINES_MAX: u16 = 14;
@@ -24,8 +24,8 @@ const GAP: u16 = 2;
 pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
     let Rect { width, height, .. } = canvas.area;
     let worst = queues::worst_first(model, board);
-    let across = worst.len().min(usize::from(width / (GAP + QUARTERS))) as u16;
-    let lines = height.saturating_sub(ABOVE).min(LINES_MAX);
+    let across = worst.len().min(usize::from(width / (GAP + INTERVAL_COUNT))) as u16;
+    let lines = height.saturating_sub(HEADER_LINES).min(LINES_MAX);
     if lines < LINES_MIN || across == 0 {
         return;
     }
@@ -33,16 +33,16 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
     canvas.text(GAP, 0, width, words, Tone::Title);
     let each = width / across;
     // Cells per 15-minute interval.
-    let cells = usize::from((each - GAP) / QUARTERS);
+    let cells = usize::from((each - GAP) / INTERVAL_COUNT);
     let hours = queues::hours(model, board);
     for (at, queue) in (0..across).zip(worst) {
         let x = at * each + GAP;
         let title = format!("{} {}", queue.id, queues::target(queue));
         canvas.text(x, 1, each - GAP, &title, Tone::Plain);
-        let levels = hours.levels(queue, board.freshness.now_ms, QUARTERS);
+        let levels = hours.levels(queue, board.freshness.now_ms, INTERVAL_COUNT);
         let levels: Vec<_> = levels.into_iter().flat_map(|level| repeat_n(level, cells)).collect();
         let target = u64::from(queue.target.percent) * 10;
-        for (y, line) in (ABOVE..).zip(chart(canvas.look, &levels, target, lines.into())) {
+        for (y, line) in (HEADER_LINES..).zip(chart(canvas.look, &levels, target, lines.into())) {
             canvas.text(x, y, each - GAP, &line, Tone::Good);
         }
     }

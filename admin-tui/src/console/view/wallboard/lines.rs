@@ -3,7 +3,7 @@
 use language::tr;
 use unicode_width::UnicodeWidthStr;
 
-use crate::cli::LineRow;
+use crate::cli::LinkRow;
 use crate::console::board::Board;
 use crate::console::theme::Tone;
 use crate::output::duration;
@@ -25,7 +25,7 @@ pub(super) struct Lines {
 impl Lines {
     pub(super) fn of(board: &Board, width: u16) -> Self {
         let age_ms = board.lines.iter().filter_map(|line| line.age_ms).max().unwrap_or(0);
-        let pairs = LineRow::pairs(&board.lines).into_iter().map(|pair| {
+        let pairs = LinkRow::pairs(&board.lines).into_iter().map(|pair| {
             let tone = if pair.is_broken() { Tone::Warning } else { Tone::Dim };
             (pair.words, tone)
         });
@@ -44,8 +44,10 @@ impl Lines {
             return 0;
         }
         let mut rows = Vec::new();
-        self.pairs[..broken].iter().for_each(|(words, tone)| self.put(&mut rows, words, *tone));
-        self.put_rest(&mut rows, broken);
+        self.pairs[..broken]
+            .iter()
+            .for_each(|(words, tone)| self.append_text(&mut rows, words, *tone));
+        self.append_overflow_count(&mut rows, broken);
         rows.len().min(ROWS_MAX)
     }
 
@@ -55,11 +57,11 @@ impl Lines {
         let (mut rows, mut fitting) = (Vec::new(), Vec::new());
         for (at, (words, tone)) in self.pairs.iter().enumerate() {
             let mut counted = rows.clone();
-            self.put_rest(&mut counted, at);
+            self.append_overflow_count(&mut counted, at);
             if counted.len() <= most {
                 fitting = counted;
             }
-            self.put(&mut rows, words, *tone);
+            self.append_text(&mut rows, words, *tone);
             if rows.len() > most {
                 return fitting;
             }
@@ -68,13 +70,13 @@ impl Lines {
     }
 
     /// Appends a count of the links from index `at` onwards.
-    fn put_rest(&self, rows: &mut Vec<(String, Tone)>, at: usize) {
+    fn append_overflow_count(&self, rows: &mut Vec<(String, Tone)>, at: usize) {
         if let Some((_, tone)) = self.pairs.get(at) {
-            self.put(rows, &tr!("{count} more", count = self.pairs.len() - at), *tone);
+            self.append_text(rows, &tr!("{count} more", count = self.pairs.len() - at), *tone);
         }
     }
 
-    fn put(&self, rows: &mut Vec<(String, Tone)>, words: &str, tone: Tone) {
+    fn append_text(&self, rows: &mut Vec<(String, Tone)>, words: &str, tone: Tone) {
         match rows.last_mut() {
             None => {
                 rows.push((tr!("network, {age} ago: {line}", age = self.age, line = words), tone));

@@ -18,20 +18,20 @@ use crate::console::theme::Tone;
 use crate::console::view::layout::body_height;
 use crate::console::view::shape::WORST_FIRST;
 use crate::console::view::{agents, contacts, queues, sites};
-use crate::console::views::{Spot, View};
+use crate::console::views::{View, WallboardRow};
 
 /// Minimum width for two lists side by side.
-const WIDTH_OF_TWO: u16 = 150;
+const TWO_COLUMN_WIDTH_MIN: u16 = 150;
 /// Minimum height at which the site and queue lists each use the full width.
-const HEIGHT_OF_ROWS: u16 = 20;
+const STACKED_HEIGHT_MIN: u16 = 20;
 /// Minimum list height: the headings, one row and the overflow count.
 const LINES_MIN: u16 = 3;
 /// List height with the headings, two rows and the overflow count.
-const LINES_USUAL: u16 = 4;
+const LINES_DEFAULT: u16 = 4;
 /// Height up to which a list grows before the lists below it do.
-const LINES_FAIR: u16 = 8;
+const LINES_FAIR_SHARE: u16 = 8;
 /// Column at which notes start.
-const NOTE_AT: u16 = 2;
+const NOTE_COLUMN: u16 = 2;
 /// Minimum view height for the event list.
 const HEIGHT_WITH_EVENTS: u16 = 17;
 /// Minimum view height for the agent list and for blank lines between lists.
@@ -92,7 +92,7 @@ impl<'a> Panel<'a> {
     /// Collapses the bars onto one line if they leave the list too little of `height`. Returns
     /// whether it did.
     fn unstack_bars(&mut self, height: u16) -> bool {
-        let is_low = height < self.above() + self.lines().min(LINES_FAIR);
+        let is_low = height < self.above() + self.lines().min(LINES_FAIR_SHARE);
         match &mut self.bars {
             Some(bars) if is_low => {
                 bars.unstack();
@@ -114,7 +114,7 @@ impl<'a> Panel<'a> {
         let says_why = self.view == View::Queues && !self.notes.is_empty();
         match self.bars {
             Some(_) => 1,
-            None => self.lines().min(LINES_USUAL) + u16::from(says_why),
+            None => self.lines().min(LINES_DEFAULT) + u16::from(says_why),
         }
     }
 
@@ -133,7 +133,7 @@ impl<'a> Panel<'a> {
     }
 
     /// Returns the height needed to show everything.
-    fn wants_all(&self) -> u16 {
+    fn full_height(&self) -> u16 {
         let between = self.between.rows(usize::MAX).len().max(self.between.urgent());
         self.lines().saturating_add(self.above() + (self.notes.len() + between) as u16)
     }
@@ -142,7 +142,7 @@ impl<'a> Panel<'a> {
     /// dropped before essential lines.
     fn fit(&self, height: u16) -> (u16, usize) {
         let room = height.saturating_sub(self.above());
-        let free = room.saturating_sub(self.lines().min(LINES_USUAL));
+        let free = room.saturating_sub(self.lines().min(LINES_DEFAULT));
         let lines = self.lines().min(room - self.urgent().min(free));
         // Omit the headings if no row fits.
         (if lines > 1 { lines } else { 0 }, usize::from(room - lines))
@@ -161,7 +161,7 @@ impl<'a> Panel<'a> {
         }
     }
 
-    fn draw(&self, canvas: &mut Canvas<'_>, chosen: Option<&Spot>) {
+    fn draw(&self, canvas: &mut Canvas<'_>, chosen: Option<&WallboardRow>) {
         canvas.text(0, 0, 1, self.key, Tone::Key);
         if let Some(bars) = &self.bars {
             bars.draw(canvas);
@@ -189,7 +189,7 @@ impl<'a> Panel<'a> {
         let between = self.between.rows(left.saturating_sub(self.notes.len()));
         let notes = self.notes.iter().take(left).chain(&between);
         for (y, (note, tone)) in (self.above() + lines..).zip(notes) {
-            canvas.text(NOTE_AT, y, canvas.area.width, note, *tone);
+            canvas.text(NOTE_COLUMN, y, canvas.area.width, note, *tone);
         }
     }
 }
@@ -208,7 +208,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, area: Rect, model: &Model, board: &B
 }
 
 /// Returns the visible rows, list by list.
-pub(super) fn spots(area: Rect, model: &Model, board: &Board) -> Vec<Spot> {
+pub(super) fn spots(area: Rect, model: &Model, board: &Board) -> Vec<WallboardRow> {
     let mut spots = Vec::new();
     for (area, panel) in placed(area, model, board) {
         let (lines, _) = panel.fit(area.height);
@@ -236,7 +236,7 @@ fn reason(model: &Model, board: &Board, width: usize) -> Option<(String, Tone)> 
         let why = contacts::why(stage, excluded, &board.sites, idle, reasons);
         tr!("why {queue} waits: {why}", queue, why)
     };
-    let fitting = (1..=contacts::REASONS).rev().map(words).find(|text| text.width() <= width);
+    let fitting = (1..=contacts::REASONS_MAX).rev().map(words).find(|text| text.width() <= width);
     Some((fitting.unwrap_or_else(|| words(1)), tone))
 }
 
@@ -261,7 +261,8 @@ pub(super) fn view_at(
 fn placed<'a>(area: Rect, model: &'a Model, board: &'a Board) -> Vec<(Rect, Panel<'a>)> {
     let size = model.size;
     let half = Rect { width: area.width / 2 - 2, ..area };
-    let (is_wide, is_tall) = (area.width >= WIDTH_OF_TWO, area.height >= HEIGHT_OF_ROWS);
+    let (is_wide, is_tall) =
+        (area.width >= TWO_COLUMN_WIDTH_MIN, area.height >= STACKED_HEIGHT_MIN);
     let worst_first = Place { order: WORST_FIRST, ..Place::default() };
     let panel = |view, key, listing| {
         let (listing, bars, notes) = (Some(listing), None, Vec::new());
@@ -270,9 +271,9 @@ fn placed<'a>(area: Rect, model: &'a Model, board: &'a Board) -> Vec<(Rect, Pane
     let mut cities = panel(View::Sites, "2", sites::listing(model, board, &worst_first));
     let width = if is_wide && !is_tall { half.width } else { area.width };
     cities.notes.extend(loads::of(board).into_iter().map(|words| (words, Tone::Warning)));
-    cities.between = Lines::of(board, width.saturating_sub(NOTE_AT));
+    cities.between = Lines::of(board, width.saturating_sub(NOTE_COLUMN));
     let mut queues = panel(View::Queues, "3", queues::listing(model, board, &worst_first, width));
-    queues.notes.extend(reason(model, board, width.saturating_sub(NOTE_AT).into()));
+    queues.notes.extend(reason(model, board, width.saturating_sub(NOTE_COLUMN).into()));
     let agents = has_agents(size).then(|| {
         let place = Place::default();
         // Historical snapshots contain only agent counts by state.
@@ -293,14 +294,14 @@ fn placed<'a>(area: Rect, model: &'a Model, board: &'a Board) -> Vec<(Rect, Pane
     let rows = rows.into_iter().map(|row| row.into_iter().flatten().collect::<Vec<_>>());
     let mut rows: Vec<_> = rows.filter(|row| !row.is_empty()).collect();
     let gap = u16::from(has_agents(size));
-    let mut heights = share_among(area.height, gap, &rows);
+    let mut heights = allocate_heights(area.height, gap, &rows);
     let is_unstacked = rows
         .iter_mut()
         .zip(&heights)
         .any(|(row, height)| row.iter_mut().any(|panel| panel.unstack_bars(*height)));
     if is_unstacked {
         // Redistribute the lines freed by the bars.
-        heights = share_among(area.height, gap, &rows);
+        heights = allocate_heights(area.height, gap, &rows);
     }
     let mut y = area.y;
     let mut placed = Vec::new();
@@ -319,17 +320,17 @@ fn placed<'a>(area: Rect, model: &'a Model, board: &'a Board) -> Vec<(Rect, Pane
 }
 
 /// Returns the heights of the panel rows, as computed by [`share`].
-fn share_among(room: u16, gap: u16, rows: &[Vec<Panel<'_>>]) -> Vec<u16> {
-    let wanted = rows.iter().map(|row| Wanted {
+fn allocate_heights(room: u16, gap: u16, rows: &[Vec<Panel<'_>>]) -> Vec<u16> {
+    let wanted = rows.iter().map(|row| HeightRequirements {
         needs: row.iter().map(Panel::needs).max().unwrap_or(0),
         wants: row.iter().map(Panel::wants).max().unwrap_or(0),
-        all: row.iter().map(Panel::wants_all).max().unwrap_or(0),
+        all: row.iter().map(Panel::full_height).max().unwrap_or(0),
     });
     share(room, gap, &wanted.collect::<Vec<_>>())
 }
 
 /// The height requirements of a row of panels.
-struct Wanted {
+struct HeightRequirements {
     /// Minimum useful height.
     needs: u16,
     /// Height with all essential content.
@@ -338,20 +339,20 @@ struct Wanted {
     all: u16,
 }
 
-impl Wanted {
+impl HeightRequirements {
     /// Returns the row's growth targets. All rows reach one step before any starts the next.
     fn steps(&self) -> [u16; 3] {
-        let fair = self.wants.min(LINES_FAIR);
+        let fair = self.wants.min(LINES_FAIR_SHARE);
         [fair, fair + (self.all - self.wants), self.all]
     }
 }
 
 /// Distributes `room` among panel rows separated by `gap` lines. Earlier rows have priority, but a
 /// long list leaves some lines for those below.
-fn share(room: u16, gap: u16, wanted: &[Wanted]) -> Vec<u16> {
+fn share(room: u16, gap: u16, wanted: &[HeightRequirements]) -> Vec<u16> {
     let mut lines: Vec<u16> = Vec::new();
     let mut left = room;
-    for Wanted { needs, .. } in wanted {
+    for HeightRequirements { needs, .. } in wanted {
         let between = if lines.is_empty() { 0 } else { gap };
         // Drop the note if space is short.
         let heights = [*needs, LINES_MIN.min(*needs)];
@@ -376,7 +377,8 @@ mod tests {
 
     /// Returns the heights for panels with the given minimum and preferred heights.
     fn share(room: u16, wanted: &[(u16, u16)]) -> Vec<u16> {
-        let wanted = wanted.iter().map(|&(needs, wants)| Wanted { needs, wants, all: wants });
+        let wanted =
+            wanted.iter().map(|&(needs, wants)| HeightRequirements { needs, wants, all: wants });
         super::share(room, 1, &wanted.collect::<Vec<_>>())
     }
 
@@ -397,7 +399,10 @@ mod tests {
 
     #[test]
     fn optional_lines_take_no_rows_from_other_lists() {
-        let wanted = [Wanted { needs: 4, wants: 6, all: 8 }, Wanted { needs: 4, wants: 7, all: 7 }];
+        let wanted = [
+            HeightRequirements { needs: 4, wants: 6, all: 8 },
+            HeightRequirements { needs: 4, wants: 7, all: 7 },
+        ];
         assert_eq!(super::share(14, 1, &wanted), [6, 7]);
         assert_eq!(super::share(15, 1, &wanted), [7, 7]);
         assert_eq!(super::share(14, 0, &wanted), [7, 7]);

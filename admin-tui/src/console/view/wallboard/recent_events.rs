@@ -3,7 +3,7 @@
 use std::borrow::Cow;
 
 use crate::console::board::Board;
-use crate::console::list::{Column, Listing, cell, number, toned, wide};
+use crate::console::list::{Column, Listing, cell, number, styled_cell, wide};
 use crate::console::model::Model;
 use crate::console::past_event::PastEvent;
 use crate::console::view::shape::{Columns, MORE, fitting, lasting};
@@ -30,7 +30,7 @@ pub(super) fn listing<'a>(model: &'a Model, board: &'a Board) -> Listing<'a> {
                 "" => what.into(),
                 who => format!("{who}: {what}").into(),
             };
-            vec![cell(ago), toned(what, *tone)]
+            vec![cell(ago), styled_cell(what, *tone)]
         }),
         nothing: match (model.recent_events.is_read(), model.recent_events.is_missed) {
             (true, _) => "nothing since yesterday",

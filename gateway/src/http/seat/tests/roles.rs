@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use super::Gateway;
 use super::node::{PASSWORD, key};
 use crate::http::pages::FILES;
-use crate::http::routes::SEAT;
+use crate::http::routes::WEB_APP_ROUTES;
 use crate::http::{ROUTES, openapi};
 
 /// The intended access rules. Any one of the roles is enough. `everybody` needs no sign-in; routes
@@ -95,7 +95,7 @@ async fn every_route_allows_exactly_its_intended_roles() {
             Some(((words.next()?, words.next()?), words.collect()))
         })
         .collect();
-    let routes = ROUTES.iter().chain(SEAT).map(|route| (route.method, route.path));
+    let routes = ROUTES.iter().chain(WEB_APP_ROUTES).map(|route| (route.method, route.path));
     let files = FILES.iter().map(|&(path, _)| match path {
         path if path.starts_with("/pages/") => (path, "/pages/{name}"),
         path if path.starts_with("/texts/") => (path, "/texts/{name}"),

@@ -5,7 +5,7 @@ use proto::stored::v1::config_command::PutPrincipal;
 use super::node::PASSWORD;
 use super::*;
 use crate::http::ROUTES;
-use crate::http::routes::SEAT;
+use crate::http::routes::WEB_APP_ROUTES;
 
 #[tokio::test]
 async fn password_sign_in_creates_session() {
@@ -158,7 +158,7 @@ async fn wallboard_key_opens_only_wallboard() {
     let seen = gateway.send("GET /wall/seat/me", &headers, "").await;
     let again = seen.header("set-cookie").expect("it is kept for longer");
     assert!(again.starts_with(cookie) && again.contains("; Max-Age=34560000"), "{again}");
-    for route in ROUTES.iter().chain(SEAT).filter(|route| route.calls.is_some()) {
+    for route in ROUTES.iter().chain(WEB_APP_ROUTES).filter(|route| route.calls.is_some()) {
         let path = route.path.replace(['{', '}'], "");
         if path.starts_with("/seat/") && !matches!(&*path, "/seat/me" | "/seat/events") {
             continue;

@@ -19,7 +19,7 @@ const SEPARATORS: [u8; 4] = [b',', b';', b'\t', b'|'];
 /// The header must appear within this many lines.
 const HEADER_LINES_MAX: u64 = 20;
 /// The table's column names, in the order of [`Columns`].
-const NAMES: [&str; 5] = ["time", "callid", "queuename", "agent", "event"];
+const COLUMN_NAMES: [&str; 5] = ["time", "callid", "queuename", "agent", "event"];
 
 /// The layout of a queue log's lines.
 #[derive(Debug)]
@@ -36,7 +36,7 @@ pub struct Form {
 /// Positions of the fields.
 #[derive(Debug)]
 struct Columns {
-    /// In the order of [`NAMES`].
+    /// In the order of [`COLUMN_NAMES`].
     main: [usize; 5],
     /// Positions of `data1` and so on.
     data: Vec<usize>,
@@ -169,11 +169,12 @@ impl Columns {
             .map(|name| name.trim_matches('\u{feff}').replace('_', "").to_ascii_lowercase())
             .collect();
         let position = |name: &str| names.iter().position(|own| own == name);
-        let missing: Vec<_> = NAMES.into_iter().filter(|name| position(name).is_none()).collect();
+        let missing: Vec<_> =
+            COLUMN_NAMES.into_iter().filter(|name| position(name).is_none()).collect();
         if !missing.is_empty() {
             return Err(missing);
         }
-        let main = NAMES.map(|name| position(name).unwrap_or_default());
+        let main = COLUMN_NAMES.map(|name| position(name).unwrap_or_default());
         let data = (1..=DATA).map_while(|number| position(&format!("data{number}"))).collect();
         Ok(Self { main, data, joined: position("data") })
     }

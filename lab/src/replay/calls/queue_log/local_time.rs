@@ -9,10 +9,10 @@ use std::collections::{BTreeMap, HashMap};
 
 use super::events::{Event, Kind};
 
-const QUARTER: i64 = 900;
+const QUARTER_HOUR_S: i64 = 900;
 const HOUR: i64 = 3_600;
 /// Tolerance in seconds for the clock being set back between arrival and queue entry.
-const CORRECTION: i64 = 60;
+const CLOCK_TOLERANCE_S: i64 = 60;
 /// The range of time zone offsets, in seconds.
 const OFFSETS: std::ops::RangeInclusive<i64> = -12 * HOUR..=14 * HOUR;
 
@@ -33,8 +33,9 @@ pub(super) fn to_utc(events: &mut [Event], arrivals: &[Option<i64>]) -> i64 {
         *first = event.time.min(*first);
     }
     let offset = |call: u32| {
-        let ahead = entries.get(&call)? - arrivals[call as usize]? + CORRECTION;
-        Some(ahead.div_euclid(QUARTER) * QUARTER).filter(|offset| OFFSETS.contains(offset))
+        let ahead = entries.get(&call)? - arrivals[call as usize]? + CLOCK_TOLERANCE_S;
+        Some(ahead.div_euclid(QUARTER_HOUR_S) * QUARTER_HOUR_S)
+            .filter(|offset| OFFSETS.contains(offset))
     };
     let mut votes: BTreeMap<i64, u64> = BTreeMap::new();
     for offset in entries.keys().filter_map(|call| offset(*call)) {
@@ -52,7 +53,9 @@ pub(super) fn to_utc(events: &mut [Event], arrivals: &[Option<i64>]) -> i64 {
         event.time -= offset;
         event.is_local = false;
         // The clock was set back during the call.
-        if arrivals[event.call as usize].is_some_and(|arrival| event.time < arrival - CORRECTION) {
+        if arrivals[event.call as usize]
+            .is_some_and(|arrival| event.time < arrival - CLOCK_TOLERANCE_S)
+        {
             event.time += HOUR;
         }
     }

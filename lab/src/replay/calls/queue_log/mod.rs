@@ -26,7 +26,7 @@ mod visits;
 
 pub use form::Form;
 pub use reading::QueueLog;
-pub use summary::{OfAgent, OfQueue, Summary};
+pub use summary::{AgentSummary, QueueSummary, Summary};
 
 /// Maximum lines across all files.
 ///

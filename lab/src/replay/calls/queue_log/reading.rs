@@ -8,7 +8,7 @@ use acd::limits::{CONTACT_ID_BYTES_MAX, LABEL_BYTES_MAX};
 use encoding_rs::Encoding;
 
 use super::super::bounded_lines::{Lines, RawLine};
-use super::super::encoding::{decode, possible_texts};
+use super::super::encoding::{candidate_decodings, decode};
 use super::super::{BYTES_MAX, CallLog, CallLogError, SkipReason};
 use super::events::{self, Event};
 use super::form::{Form, Row, Time, parse_time};
@@ -18,7 +18,7 @@ use super::visits::visits;
 use super::{LINES_MAX, local_time, requests};
 
 /// Bytes reserved after a call id for the suffix that numbers later requests.
-const NUMBER_BYTES: usize = 8;
+const SUFFIX_BYTES: usize = 8;
 
 /// Accumulates the files of a queue log.
 #[derive(Debug)]
@@ -60,7 +60,7 @@ impl Default for QueueLog {
 
 /// Per-file state that is evaluated at the end of the file.
 #[derive(Default)]
-struct OfFile {
+struct FileState {
     /// Asterisk start times, in local time.
     local_starts: Vec<i64>,
     /// Whether any name contains non-ASCII characters.
@@ -94,7 +94,7 @@ impl QueueLog {
         mut form: Form,
     ) -> Result<(), CallLogError> {
         let events_before = self.events.len();
-        let mut file = OfFile::default();
+        let mut file = FileState::default();
         loop {
             let number = lines.number() + 1;
             let Some(line) = lines.next()? else { break };
@@ -136,7 +136,7 @@ impl QueueLog {
         number: u64,
         line: &[u8],
         form: &mut Form,
-        file: &mut OfFile,
+        file: &mut FileState,
     ) -> Result<(), SkipReason> {
         let text = String::from_utf8_lossy(line);
         if !text.chars().any(char::is_alphanumeric) {
@@ -166,8 +166,9 @@ impl QueueLog {
             file.unreadable_name.get_or_insert_with(|| (number, line.to_owned()));
             return Err(SkipReason::NotUtf8);
         }
-        let is_named = |name: &str, bytes_max| !is_nobody(name) && name.len() <= bytes_max;
-        if !is_named(row.call, CONTACT_ID_BYTES_MAX - NUMBER_BYTES)
+        let is_named =
+            |name: &str, bytes_max| !is_placeholder_name(name) && name.len() <= bytes_max;
+        if !is_named(row.call, CONTACT_ID_BYTES_MAX - SUFFIX_BYTES)
             || ContactId::new(row.call).is_err()
             || !is_named(row.queue, LABEL_BYTES_MAX)
         {
@@ -216,7 +217,7 @@ impl QueueLog {
 }
 
 /// Returns whether a field is a placeholder for a missing name.
-fn is_nobody(name: &str) -> bool {
+fn is_placeholder_name(name: &str) -> bool {
     matches!(name, "" | "NONE" | "NULL" | "\\N")
 }
 
@@ -227,7 +228,7 @@ fn names(form: &mut Form, line: &[u8]) -> Vec<String> {
         // The name will be printed to a terminal.
         name.chars().filter(|c| !c.is_control()).collect::<String>()
     };
-    let readings = possible_texts(line).filter_map(|(encoding, text)| {
+    let readings = candidate_decodings(line).filter_map(|(encoding, text)| {
         Some(format!("{} ({encoding})", form.row(&text).map(name)?))
     });
     readings.collect()

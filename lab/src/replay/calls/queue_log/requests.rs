@@ -37,7 +37,7 @@ pub(super) fn log(
     // Asterisk.
     let agent_key = |name: &str| language::fold(names::number(name));
     let agents = named(agent_names, "agent", agent_key, |id| AgentId::new(id).ok());
-    let typical = typical_talk(visits, queues.len());
+    let typical = median_talk_times(visits, queues.len());
     let end_of = |visit: &Visit, talked: Option<u32>| {
         let answered = visit.left();
         let usual = answered + i64::from(talked.unwrap_or(typical[visit.queue as usize]));
@@ -138,7 +138,7 @@ fn named<T>(
 }
 
 /// Returns each queue's median talk time in seconds, or 0 if none is known.
-fn typical_talk(visits: &[Visit], queues: usize) -> Vec<u32> {
+fn median_talk_times(visits: &[Visit], queues: usize) -> Vec<u32> {
     let mut talks = vec![Vec::new(); queues];
     for visit in visits {
         if let Outcome::Answered { talked: Some(talked), .. } = visit.outcome {

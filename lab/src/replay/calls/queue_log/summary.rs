@@ -15,16 +15,16 @@ pub struct Summary {
     /// Calls with at least one visit.
     pub calls: u64,
     #[serde(flatten)]
-    pub all: OfQueue,
+    pub all: QueueSummary,
     /// Visits by queue name.
-    pub queues: BTreeMap<String, OfQueue>,
+    pub queues: BTreeMap<String, QueueSummary>,
     /// Conversations by agent name.
-    pub agents: BTreeMap<String, OfAgent>,
+    pub agents: BTreeMap<String, AgentSummary>,
 }
 
 /// Visit counts. A visit is one entry of a call into a queue.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct OfQueue {
+pub struct QueueSummary {
     /// Visits that began in this log.
     #[serde(skip_serializing_if = "is_zero")]
     pub entered: u64,
@@ -61,7 +61,7 @@ pub struct OfQueue {
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct OfAgent {
+pub struct AgentSummary {
     /// The number of conversations.
     #[serde(skip_serializing_if = "is_zero")]
     pub answered: u64,
@@ -73,9 +73,9 @@ pub struct OfAgent {
 impl Summary {
     /// Aggregates visits. `queues` and `agents` map interned numbers to names.
     pub(super) fn of(visits: &[Visit], queues: &[Box<str>], agents: &[Box<str>]) -> Self {
-        let mut all = OfQueue::default();
-        let mut by_queue = vec![OfQueue::default(); queues.len()];
-        let mut by_agent = vec![OfAgent::default(); agents.len()];
+        let mut all = QueueSummary::default();
+        let mut by_queue = vec![QueueSummary::default(); queues.len()];
+        let mut by_agent = vec![AgentSummary::default(); agents.len()];
         let mut calls = HashSet::new();
         for visit in visits {
             all.count(visit);
@@ -105,7 +105,7 @@ impl Summary {
     }
 }
 
-impl OfQueue {
+impl QueueSummary {
     fn count(&mut self, visit: &Visit) {
         if !visit.has_entry {
             self.entered_before += 1;
@@ -128,7 +128,7 @@ impl OfQueue {
     }
 }
 
-impl fmt::Display for OfQueue {
+impl fmt::Display for QueueSummary {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&tr!("{visits} entered", visits = self.entered))?;
         for (visits, what) in [
@@ -164,12 +164,12 @@ mod tests {
 
     #[test]
     fn translated_count_is_not_mistaken_for_dtmf_key() {
-        let visits = OfQueue {
+        let visits = QueueSummary {
             entered: 9,
             timed_out: 4,
             left_by_key: 3,
             left_empty: 2,
-            ..OfQueue::default()
+            ..QueueSummary::default()
         };
         for language in [Language::Ukrainian, Language::Russian] {
             let text = language.within(|| visits.to_string());

@@ -55,12 +55,12 @@ pub(super) fn visits(events: &[Event]) -> Vec<Visit> {
                 && let Some((event, others)) = rest[kind].split_first()
             {
                 rest[kind] = others;
-                current = happen(current, event, &mut visits);
+                current = apply_event(current, event, &mut visits);
             }
         }
         visits.extend(current);
     }
-    rejoin(&mut visits);
+    merge_split_visits(&mut visits);
     visits.sort_unstable();
     visits
 }
@@ -85,7 +85,7 @@ fn order(current: Option<Visit>) -> [usize; 4] {
 
 /// Applies an event and returns the current visit. If the event begins a new visit, the previous
 /// one is pushed to `visits`.
-fn happen(current: Option<Visit>, event: &Event, visits: &mut Vec<Visit>) -> Option<Visit> {
+fn apply_event(current: Option<Visit>, event: &Event, visits: &mut Vec<Visit>) -> Option<Visit> {
     let passed = |from: i64| u32::try_from(event.time - from).unwrap_or(0);
     // Starts a new visit for an event that does not fit the current one.
     let mut begin = |waited: Option<u32>, talked: Option<u32>| {
@@ -139,7 +139,7 @@ fn happen(current: Option<Visit>, event: &Event, visits: &mut Vec<Visit>) -> Opt
 }
 
 /// Merges each visit that lacks an entry into the unfinished visit that began when its wait did.
-fn rejoin(visits: &mut Vec<Visit>) {
+fn merge_split_visits(visits: &mut Vec<Visit>) {
     if visits.iter().all(|visit| visit.has_entry) {
         return;
     }

@@ -24,7 +24,7 @@ use crate::storage::records::{By, Forgotten, LoggedRecord, Query, RecordStore};
 
 /// Number of records read into memory at once. With 2,500 agents, one interval statistics record
 /// takes about 0.5 MB.
-const RECORDS_AT_ONCE: usize = 32;
+const RECORDS_PER_BATCH: usize = 32;
 
 /// The inputs of a report other than the records.
 pub(super) struct Asked {
@@ -41,7 +41,7 @@ pub(super) struct Asked {
 }
 
 /// The input for finding repeat contacts.
-pub(super) struct AskedRepeats {
+pub(super) struct RepeatsQuery {
     pub within: Millis,
     pub now: LogTime,
     pub forgotten: Forgotten,
@@ -49,7 +49,7 @@ pub(super) struct AskedRepeats {
 
 /// An error that prevents a report from being computed.
 #[derive(Debug, thiserror::Error)]
-pub(super) enum Uncounted {
+pub(super) enum AggregationError {
     #[error(transparent)]
     Unreadable(#[from] StorageError),
     #[error(
@@ -66,24 +66,24 @@ pub(super) struct Earlier {
 }
 
 /// A report, and whether records may be missing.
-pub(super) type Added = (Report, bool);
+pub(super) type AggregatedReport = (Report, bool);
 
 /// Aggregates a report and, if given, the earlier period that it is compared with.
-pub(super) fn add_up_both(
+pub(super) fn aggregate_with_comparison(
     records: &RecordStore,
     recent: &[Arc<LoggedRecord>],
     asked: Asked,
     earlier: Option<Earlier>,
-    repeats: Option<AskedRepeats>,
+    repeats: Option<RepeatsQuery>,
     is_wanted: impl Fn() -> bool,
-) -> Result<Added, Uncounted> {
+) -> Result<AggregatedReport, AggregationError> {
     let add_up = |asked: Asked| {
         let time = asked.time.clone();
         let (mut report, mut incomplete) = add_up(records, recent, asked, &is_wanted)?;
         if let Some(repeats) = &repeats {
             incomplete |= count_repeats(records, recent, &mut report, time, repeats, &is_wanted)?;
         }
-        Ok::<_, Uncounted>((report, incomplete))
+        Ok::<_, AggregationError>((report, incomplete))
     };
     let (mut report, mut incomplete) = add_up(asked)?;
     if let Some(Earlier { asked, days, zone }) = earlier {
@@ -99,7 +99,7 @@ fn add_up(
     recent: &[Arc<LoggedRecord>],
     asked: Asked,
     is_wanted: impl Fn() -> bool,
-) -> Result<Added, StorageError> {
+) -> Result<AggregatedReport, StorageError> {
     let Asked { subject, time, scale, states, times, now, tally } = asked;
     let recorded = time.start..time.end.plus(LATE_AFTER);
     // Late records can be written at any later time. Check for gaps first, since records fetched
@@ -125,7 +125,7 @@ fn add_up(
     let mut first_tally = LogTime(u64::MAX);
     if tally.since > LogTime(0) {
         let late = recorded.end..LogTime(u64::MAX);
-        let kinds = [(By::Tally { agents }, recorded.clone()), (By::LateTally { agents }, late)];
+        let kinds = [(By::Tally { agents }, recorded.clone()), (By::LateStats { agents }, late)];
         for (by, written) in kinds {
             let is_whole = find(records, recent, by, written, |logged| {
                 if earlier(logged).is_some() {
@@ -136,7 +136,8 @@ fn add_up(
             lacks_some |= !is_whole;
         }
         let (by, from, to) = (By::Tally { agents }, LogTime(0), LogTime(u64::MAX));
-        let (first, _) = records.find_undamaged(&Query { by, from, to, limit: 1, after: None })?;
+        let (first, _) =
+            records.find_skipping_corrupt(&Query { by, from, to, limit: 1, after: None })?;
         let first = first.records.iter().chain(recent.iter().map(Arc::as_ref)).find_map(earlier);
         first_tally = first.unwrap_or(tally.since);
     }
@@ -176,11 +177,11 @@ fn find(
     written: Range<LogTime>,
     mut see: impl FnMut(&LoggedRecord) -> ControlFlow<()>,
 ) -> Result<bool, StorageError> {
-    let (from, to, limit) = (written.start, written.end, RECORDS_AT_ONCE);
+    let (from, to, limit) = (written.start, written.end, RECORDS_PER_BATCH);
     let mut query = Query { by, from, to, limit, after: None };
     let (mut last, mut is_whole) = (None, true);
     loop {
-        let (page, is_undamaged) = records.find_undamaged(&query)?;
+        let (page, is_undamaged) = records.find_skipping_corrupt(&query)?;
         is_whole &= is_undamaged;
         for logged in &page.records {
             last = Some((logged.index, logged.ordinal));
@@ -226,10 +227,10 @@ fn count_repeats(
     recent: &[Arc<LoggedRecord>],
     report: &mut Report,
     time: Range<LogTime>,
-    asked: &AskedRepeats,
+    asked: &RepeatsQuery,
     is_wanted: impl Fn() -> bool,
-) -> Result<bool, Uncounted> {
-    let AskedRepeats { within, now, forgotten } = asked;
+) -> Result<bool, AggregationError> {
+    let RepeatsQuery { within, now, forgotten } = asked;
     // Exclude contacts after `now`, as the rest of the report does.
     let end = time.end.plus(*within).min(now.plus(Millis(1)));
     let around = LogTime(time.start.0.saturating_sub(within.0))..end;
@@ -265,13 +266,13 @@ fn count_repeats(
             }
         }
         if repeats.has_too_many_customers() {
-            return Err(Uncounted::TooManyCustomers);
+            return Err(AggregationError::TooManyCustomers);
         }
         repeats.finish(&queue, report);
     }
     // The visit index holds no customer names, so erased customers count until their records are
     // deleted.
-    Ok(lacks_some || records.may_lack(&around) || !records.has_forgotten(forgotten))
+    Ok(lacks_some || records.may_lack(&around) || !records.is_erasure_complete(forgotten))
 }
 
 /// Returns the same local time `days` later, or earlier if negative. Without a time zone, days have

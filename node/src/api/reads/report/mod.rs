@@ -16,16 +16,18 @@ use acd::metrics::{OutgoingCounters, QueueCounters, interval_start};
 use acd::record::Record;
 use acd::report::{AgentTime, RepeatCounters, Row, Scale, Subject};
 use acd::time::{LogTime, Millis};
-use hours::{OutOfTime, Zone, day_starts, part_starts, week_starts};
+use hours::{TimeOutOfRange, Zone, day_starts, part_starts, week_starts};
 use openraft_rt::AsyncRuntime;
 use proto::api::v1 as api;
 use tonic::Status;
 
-use self::adding::{Asked, AskedRepeats, Earlier, Uncounted, add_up_both, days_later};
-use super::states::present_state;
-use super::{ReadsService, TURN_DEADLINE, Viewer, malformed};
+use self::adding::{
+    AggregationError, Asked, Earlier, RepeatsQuery, aggregate_with_comparison, days_later,
+};
+use super::states::current_state_record;
+use super::{PERMIT_TIMEOUT, ReadsService, Viewer, malformed};
 use crate::api::lacking::unreadable;
-use crate::api::sight::{Sight, has_queue};
+use crate::api::sight::{VisibleScope, has_queue};
 use crate::leader::time_zone;
 use crate::storage::records::{Forgotten, LoggedRecord, RecordStore};
 
@@ -72,17 +74,17 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         }
         // Run one report at a time, since each occupies a CPU for seconds. Dashboards use separate
         // permits.
-        let turn = RT::timeout(TURN_DEADLINE, self.reports.clone().acquire_owned()).await;
+        let turn = RT::timeout(PERMIT_TIMEOUT, self.reports.clone().acquire_owned()).await;
         let busy = || Status::unavailable("this node makes another report; try again");
         let turn = turn.map_err(|_| busy())?.map_err(|_| busy())?;
         let (from, to) = (LogTime(request.from_ms), request.to_ms.map(LogTime));
         // Reports cover whole quarters of an hour, and repeat contacts depend on later contacts.
         let end = to.filter(|to| within.is_none() && to.0 <= self.node.now().0 + DAY.0);
-        let end = end.map_or(LogTime(u64::MAX), |to| quarters(&(to..to)).end);
+        let end = end.map_or(LogTime(u64::MAX), |to| expand_to_quarters(&(to..to)).end);
         let is_partial = self.is_incomplete_before(end);
         let taken = self.take(Viewer::Caller(caller), request.linearizable, |centre, scope| {
             let now = centre.now().plus(Millis(1));
-            let time = quarters(&(from..to.unwrap_or(now).min(now)));
+            let time = expand_to_quarters(&(from..to.unwrap_or(now).min(now)));
             if time.end.since(time.start).0 > DAYS_MAX * DAY.0 {
                 let why = format!("a report is of {DAYS_MAX} days at most");
                 return Err(Status::invalid_argument(why));
@@ -94,13 +96,13 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             let asked = asked(centre, subject, time, scale);
             let repeats = within.map(|within| {
                 let first = earlier.as_ref().map_or(asked.time.start, |e| e.asked.time.start);
-                asked_repeats(centre, within, first)
+                repeats_query(centre, within, first)
             });
             Ok((asked, earlier, repeats.transpose()?, scope.clone()))
         });
         let (freshness, (asked, earlier, repeats, scope)) = taken.await?;
         let (records, state) = (self.records.clone(), self.node.state().clone());
-        let sight = Sight::new(&scope, &state);
+        let sight = VisibleScope::new(&scope, &state);
         // Dropped with this future, so that the work stops if the client disconnects.
         let call = Arc::new(());
         let is_wanted = Arc::downgrade(&call);
@@ -108,7 +110,8 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             // Fetch these before reading the disk, so that no record is missed in between.
             let recent = state.recent_records();
             let is_wanted = || is_wanted.strong_count() > 0;
-            let added = add_up_both(&records, &recent, asked, earlier, repeats, is_wanted);
+            let added =
+                aggregate_with_comparison(&records, &recent, asked, earlier, repeats, is_wanted);
             drop(turn);
             added
         });
@@ -130,7 +133,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
 
 /// Returns whether the row for a queue, agent or site is in scope. An agent's row covers all of the
 /// agent's queues.
-fn is_seen(sight: &Sight, subject: Subject, id: &str) -> bool {
+fn is_seen(sight: &VisibleScope, subject: Subject, id: &str) -> bool {
     match subject {
         Subject::Queue => has_queue(sight.scope(), id),
         Subject::Agent => AgentId::new(id).is_ok_and(|agent| sight.leads(&agent)),
@@ -144,7 +147,7 @@ pub(in crate::api) struct AgentsToday(Asked);
 impl AgentsToday {
     pub(in crate::api) fn of(centre: &Centre) -> Self {
         let now = centre.now();
-        let time = quarters(&(centre.settings().day_start(now)..now.plus(Millis(1))));
+        let time = expand_to_quarters(&(centre.settings().day_start(now)..now.plus(Millis(1))));
         Self(asked(centre, Subject::Agent, time, Scale::default()))
     }
 
@@ -154,17 +157,17 @@ impl AgentsToday {
         records: &RecordStore,
         recent: &[Arc<LoggedRecord>],
     ) -> Result<(BTreeMap<String, Row>, bool), Status> {
-        let added = add_up_both(records, recent, self.0, None, None, || true);
+        let added = aggregate_with_comparison(records, recent, self.0, None, None, || true);
         let (report, incomplete) = added.map_err(uncounted)?;
         let rows = report.into_rows().into_iter().map(|((_, id), row)| (id, row));
         Ok((rows.collect(), incomplete))
     }
 }
 
-fn uncounted(why: Uncounted) -> Status {
+fn uncounted(why: AggregationError) -> Status {
     match why {
-        Uncounted::Unreadable(error) => unreadable(&error),
-        Uncounted::TooManyCustomers => Status::invalid_argument(why.to_string()),
+        AggregationError::Unreadable(error) => unreadable(&error),
+        AggregationError::TooManyCustomers => Status::invalid_argument(why.to_string()),
     }
 }
 
@@ -178,7 +181,7 @@ pub(super) fn repeats_within(days: u32) -> Result<Millis, Status> {
 }
 
 /// Builds the inputs for counting repeat contacts in a report that starts at `first`.
-fn asked_repeats(centre: &Centre, within: Millis, first: LogTime) -> Result<AskedRepeats, Status> {
+fn repeats_query(centre: &Centre, within: Millis, first: LogTime) -> Result<RepeatsQuery, Status> {
     let now = centre.now();
     if let Some(kept) = centre.retention().contacts
         && now.since(first).0.saturating_add(within.0) > kept.0
@@ -189,7 +192,7 @@ fn asked_repeats(centre: &Centre, within: Millis, first: LogTime) -> Result<Aske
         );
         return Err(Status::invalid_argument(why));
     }
-    Ok(AskedRepeats { within, now, forgotten: Forgotten::by(centre) })
+    Ok(RepeatsQuery { within, now, forgotten: Forgotten::by(centre) })
 }
 
 /// Builds the inputs for the comparison period, `days` earlier.
@@ -202,7 +205,7 @@ fn earlier(
 ) -> Result<Earlier, Status> {
     let (days, zone) = (days as i32, zone_of(centre)?);
     let before = |at| days_later(zone.as_ref(), at, -days);
-    let time = quarters(&(before(time.start)..before(time.end)));
+    let time = expand_to_quarters(&(before(time.start)..before(time.end)));
     let scale = with_days(centre, &time, scale.clone())?;
     Ok(Earlier { asked: asked(centre, subject, time, scale), days, zone })
 }
@@ -223,7 +226,7 @@ fn with_days(centre: &Centre, time: &Range<LogTime>, scale: Scale) -> Result<Sca
     let Some(every) = scale.every.filter(|every| *every > INTERVAL) else { return Ok(scale) };
     let zone = zone_of(centre)?;
     let dated = match &zone {
-        Some(zone) => by_the_clock(zone, time, every, scale),
+        Some(zone) => with_local_boundaries(zone, time, every, scale),
         None if every == WEEK => weeks(&scale.settings, time).map(|weeks| Scale { weeks, ..scale }),
         None => Ok(scale),
     };
@@ -231,12 +234,12 @@ fn with_days(centre: &Centre, time: &Range<LogTime>, scale: Scale) -> Result<Sca
 }
 
 /// Computes the interval boundaries of `scale` in the local time of `zone`.
-fn by_the_clock(
+fn with_local_boundaries(
     zone: &Zone,
     time: &Range<LogTime>,
     every: Millis,
     mut scale: Scale,
-) -> Result<Scale, OutOfTime> {
+) -> Result<Scale, TimeOutOfRange> {
     // The settings list day starts only from yesterday onwards.
     scale.settings.day_starts = day_starts(zone, time.start)?;
     if every == WEEK {
@@ -252,7 +255,7 @@ fn by_the_clock(
 /// Builds the inputs of a report. `scale` must already contain its reporting days.
 fn asked(centre: &Centre, subject: Subject, time: Range<LogTime>, scale: Scale) -> Asked {
     let ended = centre.now();
-    let states = centre.tables().agents().filter_map(|agent| present_state(agent, ended));
+    let states = centre.tables().agents().filter_map(|agent| current_state_record(agent, ended));
     let states = states.map(|state| Record::Agent(Box::new(state))).collect();
     let spent = |agent: &Agent| {
         let (handling, available) = agent.spent(ended);
@@ -274,14 +277,14 @@ pub(super) fn targets(centre: &Centre) -> BTreeMap<QueueId, ServiceTarget> {
 ///
 /// Such days have no weekday, so the weekday is taken at noon UTC, which falls on the same day in
 /// nearly all countries.
-fn weeks(settings: &Settings, time: &Range<LogTime>) -> Result<Vec<LogTime>, OutOfTime> {
+fn weeks(settings: &Settings, time: &Range<LogTime>) -> Result<Vec<LogTime>, TimeOutOfRange> {
     let around = LogTime(time.start.0.saturating_sub(DAY.0))..time.end.plus(DAY);
     let mondays = week_starts(&Zone::utc(), &around)?.into_iter();
     Ok(mondays.map(|monday| settings.day_start(monday.plus(Millis::hours(12)))).collect())
 }
 
 /// Expands a period to whole 15-minute intervals.
-pub(super) fn quarters(time: &Range<LogTime>) -> Range<LogTime> {
+pub(super) fn expand_to_quarters(time: &Range<LogTime>) -> Range<LogTime> {
     let end = interval_start(time.end);
     let end = if end < time.end { end.plus(INTERVAL) } else { end };
     interval_start(time.start)..end
@@ -324,7 +327,7 @@ mod tests {
 
     #[test]
     fn period_is_expanded_to_whole_quarter_hours() {
-        let of = |from, to| quarters(&(LogTime(from)..LogTime(to)));
+        let of = |from, to| expand_to_quarters(&(LogTime(from)..LogTime(to)));
         assert_eq!(of(900_000, 1_800_000), LogTime(900_000)..LogTime(1_800_000));
         assert_eq!(of(900_001, 1_800_001), LogTime(900_000)..LogTime(2_700_000));
     }

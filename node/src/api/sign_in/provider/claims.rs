@@ -15,7 +15,7 @@ use serde_json::Value;
 use super::GOOGLE;
 
 /// Tolerated clock skew, in seconds.
-const SKEW: f64 = 60.0;
+const CLOCK_SKEW_S: f64 = 60.0;
 
 /// A user authenticated by the provider.
 #[derive(Debug, PartialEq)]
@@ -43,7 +43,7 @@ impl Claims {
             return Err(format!("the ID token is by {:?}", text("iss").unwrap_or_default()));
         }
         let client = provider.client.as_str();
-        let audience = texts(claims.get("aud"));
+        let audience = claim_strings(claims.get("aud"));
         // Additional audiences are acceptable if this client is the authorised party.
         let is_ours = match text("azp") {
             Some(party) => party == client,
@@ -53,7 +53,7 @@ impl Claims {
             return Err(format!("the ID token is for {}", audience.join(", ")));
         }
         let ends = claims.get("exp").and_then(Value::as_f64);
-        if ends.is_none_or(|ends| ends + SKEW < now_ms as f64 / 1_000.0) {
+        if ends.is_none_or(|ends| ends + CLOCK_SKEW_S < now_ms as f64 / 1_000.0) {
             return Err("the ID token is over: are the clocks right?".to_owned());
         }
         if nonce.is_some_and(|nonce| text("nonce") != Some(nonce)) {
@@ -79,7 +79,7 @@ impl Claims {
 
     /// Parses a UserInfo response (section 5.3). Also returns whether it includes groups, which
     /// some providers send only in ID tokens.
-    pub fn of_user_info(
+    pub fn parse_user_info(
         status: StatusCode,
         body: &[u8],
         provider: &Provider,
@@ -100,7 +100,7 @@ impl Claims {
         if person == "email" && claims.get("email_verified") == Some(&Value::Bool(false)) {
             return Err(format!("the provider has not verified that {name} is their address"));
         }
-        let groups = texts(claims.get(provider.groups.as_str()));
+        let groups = claim_strings(claims.get(provider.groups.as_str()));
         Ok(Self {
             principal: principal(name, provider)?,
             roles: provider.roles_of(groups.iter().copied()),
@@ -130,7 +130,7 @@ fn decode(id_token: &str) -> Option<Value> {
 }
 
 /// Returns the values of a claim that is a string or an array of strings.
-fn texts(claim: Option<&Value>) -> Vec<&str> {
+fn claim_strings(claim: Option<&Value>) -> Vec<&str> {
     match claim {
         Some(Value::String(one)) => vec![one],
         Some(Value::Array(many)) => many.iter().filter_map(Value::as_str).collect(),
@@ -263,7 +263,7 @@ pub(super) mod tests {
     fn user_info_yields_principal_and_optional_groups() {
         let read = |status, body: &Value| {
             let body = body.to_string();
-            Claims::of_user_info(status, body.as_bytes(), &provider())
+            Claims::parse_user_info(status, body.as_bytes(), &provider())
         };
         let olena = json!({ "sub": "7", "preferred_username": "olena" });
         let (claims, has_groups) = read(StatusCode::OK, &olena).expect("good");

@@ -21,8 +21,8 @@ use tonic::Status;
 use super::tunnel::Tunnel;
 
 /// Maximum response size, in bytes. Typical responses are a few KB.
-const ANSWER_BYTES_MAX: usize = 1 << 20;
-const HTTPS: u16 = 443;
+const RESPONSE_BYTES_MAX: usize = 1 << 20;
+const HTTPS_PORT: u16 = 443;
 
 /// A request to the provider.
 pub(super) struct Question<'a> {
@@ -70,14 +70,14 @@ where
     // Strip the brackets that enclose an IPv6 address in a URI.
     let host = host.trim_start_matches('[').trim_end_matches(']');
     let name = ServerName::try_from(host.to_owned()).map_err(io::Error::other)?;
-    tunnel.connect(host, uri.port_u16().unwrap_or(HTTPS)).await?;
+    tunnel.connect(host, uri.port_u16().unwrap_or(HTTPS_PORT)).await?;
     let stream = TlsConnector::from(tls).connect(name, tunnel).await?;
     let (mut sender, connection) =
         http1::handshake::<_, String>(TokioIo::new(stream)).await.map_err(io::Error::other)?;
     let exchange = async move {
         let response = sender.send_request(request).await?;
         let status = response.status();
-        let body = Limited::new(response.into_body(), ANSWER_BYTES_MAX).collect().await?;
+        let body = Limited::new(response.into_body(), RESPONSE_BYTES_MAX).collect().await?;
         Ok::<_, Box<dyn Error + Send + Sync>>((status, body.to_bytes()))
     };
     // The connection ends once the sender is dropped. Its errors also surface through the exchange.

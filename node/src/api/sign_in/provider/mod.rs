@@ -58,30 +58,30 @@ use self::claims::Claims;
 use self::endpoints::{Endpoints, with_query};
 use self::http::Question;
 use self::tokens::{Failure, Tokens};
-use self::tunnel::{Say, Tunnel};
-use super::entrance::{Entrance, person};
+use self::tunnel::{GatewaySender, Tunnel};
+use super::entrance::{SignInRecorder, person};
 use super::read_address;
-use crate::identity::{node_principal, outside_config, sha256};
+use crate::identity::{external_tls_config, node_principal, sha256};
 use crate::sessions::key_of;
 
 /// Timeout for a whole call.
-const CALL_WITHIN: Duration = Duration::from_secs(15);
+const CALL_TIMEOUT: Duration = Duration::from_secs(15);
 /// Timeout for one request to the provider.
 const ANSWER_WITHIN: Duration = Duration::from_secs(5);
 /// How long the provider's endpoints and this machine's trusted CAs are cached.
-const KNOWN_FOR: Duration = Duration::from_secs(3_600);
+const METADATA_CACHE_TTL: Duration = Duration::from_secs(3_600);
 /// How long to back off from a provider that is down, since each attempt can take seconds.
-const DOWN_FOR: Duration = Duration::from_secs(5);
+const PROVIDER_BACKOFF: Duration = Duration::from_secs(5);
 
 const GOOGLE: &str = "https://accounts.google.com";
 /// Parameters that Google requires for refresh tokens instead of the `offline_access` scope. It
 /// issues further tokens only on renewed consent (see "Using OAuth 2.0 for Web Server
 /// Applications", offline access).
-const FOR_REFRESH_TOKENS: [(&str, &str); 2] = [("access_type", "offline"), ("prompt", "consent")];
+const REFRESH_TOKEN_PARAMS: [(&str, &str); 2] = [("access_type", "offline"), ("prompt", "consent")];
 
 /// This node's OpenID Connect client.
 pub(super) struct RelyingParty<RT: AsyncRuntime> {
-    entrance: Entrance<RT>,
+    entrance: SignInRecorder<RT>,
     known: Mutex<Option<Known<RT::Instant>>>,
     /// Until when the provider is considered down, for each gateway through which it is reached.
     down: Mutex<BTreeMap<PrincipalId, RT::Instant>>,
@@ -103,7 +103,7 @@ struct Visit {
 }
 
 impl<RT: AsyncRuntime> RelyingParty<RT> {
-    pub fn new(entrance: Entrance<RT>) -> Self {
+    pub fn new(entrance: SignInRecorder<RT>) -> Self {
         Self { entrance, known: Mutex::default(), down: Mutex::default() }
     }
 
@@ -116,7 +116,7 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         let (say, said) = mpsc::unbounded_channel();
         drop(RT::spawn(async move {
             let answer = self.answer(gateway, heard, say.clone());
-            let answer = match RT::timeout(CALL_WITHIN, answer).await {
+            let answer = match RT::timeout(CALL_TIMEOUT, answer).await {
                 Ok(answer) => answer,
                 Err(_) => Err(Status::unavailable("the OpenID provider does not answer in time")),
             };
@@ -130,7 +130,7 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         &self,
         gateway: PrincipalId,
         mut heard: Streaming<WithProviderRequest>,
-        say: Say,
+        say: GatewaySender,
     ) -> Result<Said, Status> {
         let wanted = heard.message().await?.and_then(|first| first.message);
         let provider = self.entrance.node.state().view().centre().provider().cloned();
@@ -149,7 +149,7 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
 
     async fn begin(&self, visit: &mut Visit, begin: &Begin) -> Result<Said, Status> {
         let Known { endpoints, .. } = self.known(visit).await?;
-        Ok(Said::GoTo(sign_in_address(&endpoints, &visit.provider, begin)))
+        Ok(Said::GoTo(authentication_url(&endpoints, &visit.provider, begin)))
     }
 
     async fn finish(&self, visit: &mut Visit, finish: &Finish) -> Result<Said, Status> {
@@ -198,7 +198,7 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
             true => None,
             false => match self.refresh(visit, secret_of_client, &refresh_token).await {
                 Ok(tokens) => Some(tokens),
-                Err(Failure::No(why)) => return Err(self.turn_out(&session, &why).await),
+                Err(Failure::No(why)) => return Err(self.end_denied_session(&session, &why).await),
                 Err(failure) => {
                     if self.works(visit, secret_of_client).await {
                         return Err(failure.into());
@@ -221,7 +221,7 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
                 let Claims { principal, roles, limits } = claims;
                 if principal != session.principal {
                     let why = format!("it calls them {principal} now");
-                    return Err(self.turn_out(&session, &why).await);
+                    return Err(self.end_denied_session(&session, &why).await);
                 }
                 let kept = before.clone().filter(|_| !has_groups);
                 (kept.unwrap_or((roles, limits)), refresh_token)
@@ -235,7 +235,7 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         let way = way(&visit.provider, None, roles, &limits);
         match self.vouch(&session.principal, roles, limits, asked).await {
             Err(refused) if refused.code() == Code::FailedPrecondition => {
-                return Err(self.turn_out(&session, refused.message()).await);
+                return Err(self.end_denied_session(&session, refused.message()).await);
             }
             vouched => vouched?,
         }
@@ -300,7 +300,7 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
     }
 
     /// Ends a session because the provider has denied access.
-    async fn turn_out(&self, session: &SignInSession, why: &str) -> Status {
+    async fn end_denied_session(&self, session: &SignInSession, why: &str) -> Status {
         let SignInSession { principal, key, .. } = session;
         tracing::info!(%principal, why, "the OpenID provider does not let somebody in any more");
         let signs_out = DutyCommand::SignOut { session: key.clone() }.into();
@@ -337,7 +337,7 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
             return true;
         }
         tracing::warn!(gateway = %visit.gateway, %why, "the OpenID provider does not work");
-        lock(&self.down).insert(visit.gateway.clone(), RT::Instant::now() + DOWN_FOR);
+        lock(&self.down).insert(visit.gateway.clone(), RT::Instant::now() + PROVIDER_BACKOFF);
         false
     }
 
@@ -371,29 +371,29 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         let authorization = Some(format!("Bearer {access_token}"));
         let question = Question { to, form: None, authorization };
         let (status, body) = ask::<RT>(&mut visit.tunnel, tls, question).await?;
-        Claims::of_user_info(status, &body, &visit.provider).map_err(Failure::Other)
+        Claims::parse_user_info(status, &body, &visit.provider).map_err(Failure::Other)
     }
 
     /// Returns the provider's endpoints, fetching them if they are not cached.
     async fn known(&self, visit: &mut Visit) -> Result<Known<RT::Instant>, Failure> {
         let issuer = visit.provider.issuer.clone();
-        if let Some(known) = self.still_known(issuer.as_str()) {
+        if let Some(known) = self.cached_metadata(issuer.as_str()) {
             return Ok(known);
         }
         let wall = self.entrance.sessions.wall().clone();
-        let tls = RT::spawn_blocking(move || outside_config(wall)).await;
+        let tls = RT::spawn_blocking(move || external_tls_config(wall)).await;
         let tls = tls.unwrap_or_else(|error| Err(error.to_string())).map_err(Failure::Other)?;
         let to = Endpoints::address(issuer.as_str());
         let question = Question { to: &to, form: None, authorization: None };
         let (status, body) = ask::<RT>(&mut visit.tunnel, tls.clone(), question).await?;
         let endpoints = Endpoints::read(issuer.as_str(), status, &body).map_err(Failure::Other)?;
-        let until = RT::Instant::now() + KNOWN_FOR;
+        let until = RT::Instant::now() + METADATA_CACHE_TTL;
         let known = Known { tls, endpoints: Arc::new(endpoints), until };
         *lock(&self.known) = Some(known.clone());
         Ok(known)
     }
 
-    fn still_known(&self, issuer: &str) -> Option<Known<RT::Instant>> {
+    fn cached_metadata(&self, issuer: &str) -> Option<Known<RT::Instant>> {
         let known = lock(&self.known).clone()?;
         let is_good = known.endpoints.issuer == issuer && RT::Instant::now() < known.until;
         is_good.then_some(known)
@@ -425,7 +425,7 @@ impl From<Failure> for Status {
 }
 
 /// Builds the authentication request URL (OpenID Connect Core 1.0, section 3.1.2.1).
-fn sign_in_address(endpoints: &Endpoints, provider: &Provider, begin: &Begin) -> String {
+fn authentication_url(endpoints: &Endpoints, provider: &Provider, begin: &Begin) -> String {
     let scopes = provider.scopes.iter().map(Label::as_str);
     let scopes = iter::once("openid").chain(scopes).collect::<Vec<_>>().join(" ");
     let challenge = challenge(&begin.verifier);
@@ -440,7 +440,7 @@ fn sign_in_address(endpoints: &Endpoints, provider: &Provider, begin: &Begin) ->
         ("code_challenge_method", "S256"),
     ];
     if endpoints.issuer == GOOGLE {
-        query.extend(FOR_REFRESH_TOKENS);
+        query.extend(REFRESH_TOKEN_PARAMS);
     }
     with_query(&endpoints.authorization_endpoint, &query)
 }
@@ -493,7 +493,7 @@ mod tests {
                 end_session_endpoint: None,
                 token_endpoint_auth_methods_supported: Vec::new(),
             };
-            let address = sign_in_address(&endpoints, &provider(), &begin);
+            let address = authentication_url(&endpoints, &provider(), &begin);
             let begins = format!("{issuer}/in?response_type=code&client_id=desk&");
             assert!(address.starts_with(&begins), "{address}");
             let asks = address.ends_with("&access_type=offline&prompt=consent");

@@ -18,7 +18,7 @@ const NO: [&str; 6] = [
 ];
 
 /// Statuses that indicate a definitive denial. Others, such as 429, are transient.
-const DECIDED: [StatusCode; 3] =
+const DENIAL_STATUSES: [StatusCode; 3] =
     [StatusCode::BAD_REQUEST, StatusCode::UNAUTHORIZED, StatusCode::FORBIDDEN];
 
 /// Entra ID's code for a throttled client, which it reports as `invalid_grant` with status 400.
@@ -43,7 +43,7 @@ pub(super) struct Tokens {
 }
 
 #[derive(Deserialize)]
-struct Refusal {
+struct TokenErrorResponse {
     error: String,
     error_description: Option<String>,
 }
@@ -81,13 +81,15 @@ impl Tokens {
                 Failure::Other(format!("its tokens are not understood: {error}"))
             });
         }
-        let Ok(Refusal { error, error_description }) = serde_json::from_slice(body) else {
+        let Ok(TokenErrorResponse { error, error_description }) = serde_json::from_slice(body)
+        else {
             return Err(Failure::Other(format!("it answers {status}")));
         };
         let is_throttled = error_description.as_deref().is_some_and(|description| {
             description.split(|c: char| !c.is_alphanumeric()).any(|word| word == ENTRA_THROTTLED)
         });
-        let is_no = DECIDED.contains(&status) && NO.contains(&error.as_str()) && !is_throttled;
+        let is_no =
+            DENIAL_STATUSES.contains(&status) && NO.contains(&error.as_str()) && !is_throttled;
         let why = error_description.map_or(error.clone(), |more| format!("{error}: {more}"));
         Err(if is_no { Failure::No(why) } else { Failure::Other(why) })
     }

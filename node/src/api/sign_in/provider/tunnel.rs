@@ -14,13 +14,13 @@ use tokio::sync::mpsc::UnboundedSender;
 use tonic::Status;
 
 /// Sender for messages to the gateway.
-pub(super) type Say = UnboundedSender<Result<WithProviderResponse, Status>>;
+pub(super) type GatewaySender = UnboundedSender<Result<WithProviderResponse, Status>>;
 
 /// A tunnel through a gateway, carrying one connection at a time. `S` is the stream of messages
 /// from the gateway.
 pub(super) struct Tunnel<S> {
     heard: S,
-    say: Say,
+    say: GatewaySender,
     /// Bytes received but not yet read.
     rest: Bytes,
     /// Whether the current connection has reached EOF.
@@ -33,7 +33,7 @@ impl<S> Tunnel<S>
 where
     S: Stream<Item = Result<WithProviderRequest, Status>> + Unpin,
 {
-    pub fn new(heard: S, say: Say) -> Self {
+    pub fn new(heard: S, say: GatewaySender) -> Self {
         Self { heard, say, rest: Bytes::new(), is_over: true, is_left: false }
     }
 

@@ -4,7 +4,7 @@ use acd::ids::PrincipalId;
 use acd::time::{LogTime, Millis};
 
 use super::*;
-use crate::peers::{Line, LinesFrom};
+use crate::peers::{Line, NodeLinks};
 
 const ADMIN: &str = "olena";
 /// A time by which every backoff has expired.
@@ -99,7 +99,7 @@ impl Scene {
     /// Sets all links to working, except those between these pairs of nodes.
     fn cut(&mut self, pairs: &[[NodeId; 2]]) {
         let nodes = 1..=self.voters.len() as NodeId + 1;
-        let links_of = |from: NodeId| -> LinesFrom {
+        let links_of = |from: NodeId| -> NodeLinks {
             let link = |to| match pairs.contains(&[from, to]) || pairs.contains(&[to, from]) {
                 true => (to, Line::Broken),
                 false => (to, Line::Works(Duration::ZERO)),
@@ -305,7 +305,7 @@ fn rejected_transfer_explains_why() {
 
 #[test]
 fn rejection_reason_fits_audit_label() {
-    let nobody = (1..100).map(|node| (node, Obstacle::Behind(node)));
+    let nobody = (1..100).map(|node| (node, LeadershipObstacle::Behind(node)));
     let stays = Stays::Nobody(nobody.collect());
     assert!(stays.to_string().len() > LABEL_BYTES_MAX);
     assert!(stays.to_string().starts_with(stays.label().as_str()));

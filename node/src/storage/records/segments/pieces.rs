@@ -94,7 +94,7 @@ impl Segments {
 
 /// Returns whether the record can only come from a cluster at feature level 3 or later, where no
 /// released binary runs.
-pub(super) fn is_since_version_3(record: &Record) -> bool {
+pub(super) fn requires_level_3(record: &Record) -> bool {
     match record {
         Record::Contact(contact) => !contact.way.is_empty(),
         Record::Audit(_) => false,

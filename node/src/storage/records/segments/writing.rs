@@ -10,10 +10,9 @@ use xxhash_rust::xxh3::xxh3_128;
 use super::super::expiry::Expiry;
 use super::super::keys::Keys;
 use super::super::packing::{Packed, Packer};
-use super::pieces::{is_since_version_3, push_record};
+use super::pieces::{push_record, requires_level_3};
 use super::{
-    FORMAT, Head, LoggedRecord, RECORD_FOLDER, Segment, SegmentIdentity, Segments, name,
-    segment_file,
+    FORMAT, Head, LoggedRecord, RECORD_DIR, Segment, SegmentIdentity, Segments, name, segment_file,
 };
 use crate::seams::Disk;
 use crate::storage::framed::{self, TEMPORARY, path};
@@ -37,7 +36,7 @@ impl Drop for Written {
     fn drop(&mut self) {
         if !self.has_name {
             // Free the space, as the disk may be full. Any leftover is removed at the next startup.
-            let _ = self.disk.remove(&path(RECORD_FOLDER, &self.temporary));
+            let _ = self.disk.remove(&path(RECORD_DIR, &self.temporary));
         }
     }
 }
@@ -60,7 +59,7 @@ impl Segments {
         if !places.clone().is_sorted_by(|a, b| a < b)
             || !places.clone().all(|(index, _)| range.contains(&index))
         {
-            return Err(self.out_of_order(from, to));
+            return Err(self.out_of_order_error(from, to));
         }
         let mut written = self.write_file(from, to, records, Expiry::default())?;
         let keys = std::mem::take(&mut written.keys);
@@ -99,9 +98,9 @@ impl Segments {
         records: &[&LoggedRecord],
         expired: Expiry,
     ) -> Result<Written, StorageError> {
-        let packs = records.iter().any(|logged| is_since_version_3(&logged.record));
+        let packs = records.iter().any(|logged| requires_level_3(&logged.record));
         let mut body = Packer::new(packs, RECORD_BYTES * records.len());
-        let mut keys = Keys::with_room(records.len());
+        let mut keys = Keys::with_record_capacity(records.len());
         for (number, record) in records.iter().enumerate() {
             if number.is_multiple_of(256) {
                 give_way();
@@ -130,10 +129,10 @@ impl Segments {
         };
         let head_bytes = FORMAT.frame(&head.to_stored().encode_to_vec());
         head.body_at = head_bytes.len() as u64;
-        keys.move_records(head.body_at);
+        keys.shift_offsets(head.body_at);
         let temporary = format!("{}{TEMPORARY}", name(from, to));
         let parts = [&head_bytes[..], &body[..]];
-        framed::write_synced(&*self.disk, &path(RECORD_FOLDER, &temporary), parts)?;
+        framed::write_synced(&*self.disk, &path(RECORD_DIR, &temporary), parts)?;
         Ok(Written { disk: self.disk.clone(), head, keys, temporary, has_name: false })
     }
 
@@ -141,7 +140,7 @@ impl Segments {
     /// [`sync_names`](Self::sync_names).
     pub fn publish(&self, mut written: Written) -> Result<SegmentIdentity, StorageError> {
         let head = written.head.clone();
-        let temporary = path(RECORD_FOLDER, &written.temporary);
+        let temporary = path(RECORD_DIR, &written.temporary);
         framed::rename(&*self.disk, &temporary, &segment_file(head.from, head.to))?;
         written.has_name = true;
         let identity = head.identity();
@@ -151,6 +150,6 @@ impl Segments {
     }
 
     pub fn sync_names(&self) -> Result<(), StorageError> {
-        framed::sync_names(&*self.disk, RECORD_FOLDER)
+        framed::sync_names(&*self.disk, RECORD_DIR)
     }
 }

@@ -11,7 +11,7 @@ use super::file::IndexFile;
 use crate::storage::StorageError;
 
 /// A cursor that moves backwards through an index file.
-pub(super) struct BackCursor {
+pub(super) struct ReverseCursor {
     pub file: Arc<IndexFile>,
     /// For each of the file's segments, whether it is live.
     live: Arc<[bool]>,
@@ -23,7 +23,7 @@ pub(super) struct BackCursor {
     leaf: Vec<Pair>,
 }
 
-impl BackCursor {
+impl ReverseCursor {
     /// Creates a cursor at the last key before `before` whose segment is live.
     pub fn seek(
         file: Arc<IndexFile>,

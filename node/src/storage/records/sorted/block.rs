@@ -12,7 +12,7 @@ use std::cmp::Ordering;
 
 use prost::encoding::decode_varint;
 
-use super::super::index::place_of;
+use super::super::index::encode_position;
 use super::super::keys::{Numbers, key_of};
 
 /// Maximum length of a LEB128-encoded `u64`.
@@ -57,17 +57,17 @@ impl Entry {
     /// Compares the encoded key with `bytes`, without allocating.
     pub fn compare(&self, bytes: &[u8]) -> Ordering {
         let (name, place) = bytes.split_at(bytes.len().min(self.name.len()));
-        self.name[..].cmp(name).then_with(|| place_of(&self.numbers)[..].cmp(place))
+        self.name[..].cmp(name).then_with(|| encode_position(&self.numbers)[..].cmp(place))
     }
 
     /// Encodes the next key and advances to it.
     pub fn write_next(&mut self, bytes: &mut Vec<u8>, name: &[u8], numbers: &Numbers) {
         if name == self.name {
-            return self.write_same(bytes, numbers);
+            return self.write_same_name(bytes, numbers);
         }
         let shared = shared(&self.name, name);
-        push_number(shared as u64 + 1, bytes);
-        push_number((name.len() - shared) as u64, bytes);
+        push_varint(shared as u64 + 1, bytes);
+        push_varint((name.len() - shared) as u64, bytes);
         bytes.extend_from_slice(&name[shared..]);
         self.name.truncate(shared);
         self.name.extend_from_slice(&name[shared..]);
@@ -75,7 +75,7 @@ impl Entry {
     }
 
     /// Encodes the next key, which has the same name, and advances to it.
-    pub fn write_same(&mut self, bytes: &mut Vec<u8>, numbers: &Numbers) {
+    pub fn write_same_name(&mut self, bytes: &mut Vec<u8>, numbers: &Numbers) {
         bytes.push(0);
         self.write_numbers(bytes, numbers);
     }
@@ -99,7 +99,7 @@ impl Entry {
 
     /// Decodes the next key and advances to it. Returns `None` if the block is corrupt.
     pub fn read_next(&mut self, bytes: &mut &[u8]) -> Option<()> {
-        let shared = take_number(bytes)?;
+        let shared = take_varint(bytes)?;
         // 0 means that the name is unchanged.
         if let Some(shared) = shared.checked_sub(1) {
             let shared = usize::try_from(shared).ok()?;
@@ -109,7 +109,7 @@ impl Entry {
             self.name.extend_from_slice(rest);
         }
         for number in &mut self.numbers {
-            *number = number.wrapping_add(unzigzag(take_number(bytes)?));
+            *number = number.wrapping_add(unzigzag(take_varint(bytes)?));
         }
         let [_, _, ordinal, _] = self.numbers;
         (ordinal <= u64::from(u32::MAX)).then_some(())
@@ -127,11 +127,11 @@ pub(super) struct Child {
 impl Child {
     pub fn write(&self, before: &[u8], bytes: &mut Vec<u8>) {
         let shared = shared(before, &self.separator);
-        push_number(shared as u64, bytes);
-        push_number((self.separator.len() - shared) as u64, bytes);
+        push_varint(shared as u64, bytes);
+        push_varint((self.separator.len() - shared) as u64, bytes);
         bytes.extend_from_slice(&self.separator[shared..]);
-        push_number(self.block.offset, bytes);
-        push_number(self.block.length, bytes);
+        push_varint(self.block.offset, bytes);
+        push_varint(self.block.length, bytes);
         bytes.extend_from_slice(&self.block.checksum.to_be_bytes());
     }
 
@@ -140,9 +140,9 @@ impl Child {
         let mut children: Vec<Self> = Vec::new();
         while !bytes.is_empty() {
             let before = children.last().map_or(&[][..], |child| &child.separator);
-            let shared = usize::try_from(take_number(&mut bytes)?).ok()?;
+            let shared = usize::try_from(take_varint(&mut bytes)?).ok()?;
             let separator = [before.get(..shared)?, take_bytes(&mut bytes)?].concat();
-            let (offset, length) = (take_number(&mut bytes)?, take_number(&mut bytes)?);
+            let (offset, length) = (take_varint(&mut bytes)?, take_varint(&mut bytes)?);
             let (checksum, rest) = bytes.split_first_chunk()?;
             bytes = rest;
             let block = Block { offset, length, checksum: u64::from_be_bytes(*checksum) };
@@ -172,7 +172,7 @@ fn unzigzag(number: u64) -> u64 {
     (number >> 1) ^ (number & 1).wrapping_neg()
 }
 
-fn push_number(mut number: u64, bytes: &mut Vec<u8>) {
+fn push_varint(mut number: u64, bytes: &mut Vec<u8>) {
     while number >= 0x80 {
         bytes.push(number as u8 | 0x80);
         number >>= 7;
@@ -180,7 +180,7 @@ fn push_number(mut number: u64, bytes: &mut Vec<u8>) {
     bytes.push(number as u8);
 }
 
-fn take_number(bytes: &mut &[u8]) -> Option<u64> {
+fn take_varint(bytes: &mut &[u8]) -> Option<u64> {
     // Fast path: most numbers fit in one byte.
     if let Some((first, rest)) = bytes.split_first()
         && *first < 0x80
@@ -192,7 +192,7 @@ fn take_number(bytes: &mut &[u8]) -> Option<u64> {
 }
 
 fn take_bytes<'a>(bytes: &mut &'a [u8]) -> Option<&'a [u8]> {
-    let length = usize::try_from(take_number(bytes)?).ok()?;
+    let length = usize::try_from(take_varint(bytes)?).ok()?;
     let (taken, rest) = bytes.split_at_checked(length)?;
     *bytes = rest;
     Some(taken)

@@ -3,7 +3,7 @@
 //! Only listed files are trusted. A file whose contents were lost in a crash, or that was copied in
 //! from elsewhere, is rebuilt. Without a catalogue, the file headers are trusted and a new
 //! catalogue is created, so a corrupt catalogue is deleted rather than repaired. `sled` may panic
-//! on corrupt data, and such panics are [`contained`](contain).
+//! on corrupt data, and such panics are [`contained`](contain_panic).
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -13,15 +13,15 @@ use std::sync::{Mutex, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use crate::panics::contain;
+use crate::panics::contain_panic;
 use crate::storage::StorageError;
 
 /// More than enough for a catalogue of 1,000 files.
 const CACHE_BYTES: u64 = 1 << 20;
 /// How long to wait for `sled`'s lock. `sled` flushes before releasing it, and the disk may be
 /// slow.
-const LOCKED_MAX: Duration = Duration::from_secs(10);
-const LOCK_LOOK_EVERY: Duration = Duration::from_millis(5);
+const LOCK_TIMEOUT: Duration = Duration::from_secs(10);
+const LOCK_POLL_INTERVAL: Duration = Duration::from_millis(5);
 
 /// The catalogue of index files. It is empty if there is no directory, as with a simulated
 /// [`Disk`](crate::seams::Disk).
@@ -38,7 +38,7 @@ impl Catalogue {
     ///
     /// Returns [`StorageError::Index`] if it cannot be created or another process has it open.
     pub fn open(folder: &Path) -> Result<Self, StorageError> {
-        Self::open_within(folder, LOCKED_MAX)
+        Self::open_within(folder, LOCK_TIMEOUT)
     }
 
     /// Opens the catalogue, waiting at most `locked_max` for its lock.
@@ -57,13 +57,13 @@ impl Catalogue {
 
     /// Returns the listed file numbers and their checksums, or `None` if there is no catalogue.
     pub(super) fn files(&self) -> Option<BTreeMap<u64, u64>> {
-        let files = self.with(|db| db.iter().map(|file| file.map(numbers)).collect())?;
+        let files = self.with_db(|db| db.iter().map(|file| file.map(numbers)).collect())?;
         Some(files).filter(|files: &BTreeMap<u64, u64>| !files.is_empty())
     }
 
     /// Replaces the catalogue's contents.
     pub(super) fn begin(&self, files: &BTreeMap<u64, u64>) {
-        self.with(|db| {
+        self.with_db(|db| {
             db.clear()?;
             for (number, checksum) in files {
                 db.insert(number.to_be_bytes(), &checksum.to_be_bytes())?;
@@ -74,7 +74,7 @@ impl Catalogue {
 
     /// Durably adds a file.
     pub(super) fn add(&self, number: u64, checksum: u64) {
-        self.with(|db| {
+        self.with_db(|db| {
             db.insert(number.to_be_bytes(), &checksum.to_be_bytes())?;
             db.flush()
         });
@@ -82,15 +82,15 @@ impl Catalogue {
 
     /// Removes a file. This need not be durable, because entries for missing files are ignored.
     pub(super) fn remove(&self, number: u64) {
-        self.with(|db| db.remove(number.to_be_bytes()));
+        self.with_db(|db| db.remove(number.to_be_bytes()));
     }
 
     /// Runs an operation on the database. After an error, the catalogue is disabled until the next
     /// startup, which rebuilds any unlisted files.
-    fn with<T>(&self, work: impl FnOnce(&sled::Db) -> sled::Result<T>) -> Option<T> {
+    fn with_db<T>(&self, work: impl FnOnce(&sled::Db) -> sled::Result<T>) -> Option<T> {
         let mut held = self.db.lock().unwrap_or_else(PoisonError::into_inner);
         let db = held.as_ref()?;
-        match guarded(|| work(db)) {
+        match catch_sled_panic(|| work(db)) {
             Ok(done) => Some(done),
             Err(what) => {
                 tracing::error!(what, "the list of index files cannot be used");
@@ -108,8 +108,8 @@ fn numbers((number, checksum): (sled::IVec, sled::IVec)) -> (u64, u64) {
 }
 
 /// Converts a `sled` panic into an error.
-fn guarded<T>(work: impl FnOnce() -> sled::Result<T>) -> Result<T, String> {
-    match contain(work) {
+fn catch_sled_panic<T>(work: impl FnOnce() -> sled::Result<T>) -> Result<T, String> {
+    match contain_panic(work) {
         Ok(done) => done.map_err(|error| error.to_string()),
         Err(_) => Err("it panicked".into()),
     }
@@ -118,7 +118,7 @@ fn guarded<T>(work: impl FnOnce() -> sled::Result<T>) -> Result<T, String> {
 fn open(folder: &Path) -> Result<sled::Db, String> {
     // Entries that must be durable are flushed explicitly.
     let config = sled::Config::new().path(folder).cache_capacity(CACHE_BYTES).flush_every_ms(None);
-    guarded(|| config.open())
+    catch_sled_panic(|| config.open())
 }
 
 /// Waits until a catalogue's lock is free.
@@ -136,7 +136,7 @@ pub(super) fn wait_for_lock(folder: &Path, locked_max: Duration) -> Result<(), S
         if begun.elapsed() >= locked_max {
             return Err("another process, or another part of this one, has it open".into());
         }
-        thread::sleep(LOCK_LOOK_EVERY);
+        thread::sleep(LOCK_POLL_INTERVAL);
     }
     // Closing the file releases the lock.
     Ok(())

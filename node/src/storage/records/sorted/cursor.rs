@@ -120,7 +120,7 @@ pub(super) fn live_segment(
 }
 
 /// A merging iterator over several files.
-pub(super) struct Merged {
+pub(super) struct MergeCursor {
     cursors: Vec<Cursor>,
     /// The index of the cursor with the smallest key.
     least: usize,
@@ -128,7 +128,7 @@ pub(super) struct Merged {
     second: Option<usize>,
 }
 
-impl Merged {
+impl MergeCursor {
     pub fn new(cursors: Vec<Cursor>) -> Self {
         let mut merged = Self { cursors, least: 0, second: None };
         merged.find_least();

@@ -13,7 +13,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use xxhash_rust::xxh3::xxh3_64;
 
-use super::SORTED_FOLDER;
+use super::SORTED_INDEX_DIR;
 use super::block::{Block, Child, Entry, separator};
 use crate::seams::{Disk, DiskFile};
 use crate::storage::framed::{self, FRAME_BYTES, Format, TEMPORARY, path};
@@ -129,7 +129,7 @@ impl IndexFile {
     }
 
     fn open_once(disk: &dyn Disk, number: u64) -> Result<Self, StorageError> {
-        let path = path(SORTED_FOLDER, &name(number));
+        let path = path(SORTED_INDEX_DIR, &name(number));
         let file = disk.open(&path).map_err(StorageError::io("open", &path))?;
         let (head, _) = FORMAT.read(&*file, &path)?;
         let length = file.length().map_err(StorageError::io("read", &path))?;
@@ -141,7 +141,7 @@ impl IndexFile {
     }
 
     pub fn remove(disk: &dyn Disk, number: u64) -> Result<(), StorageError> {
-        let path = path(SORTED_FOLDER, &name(number));
+        let path = path(SORTED_INDEX_DIR, &name(number));
         disk.remove(&path).map_err(StorageError::io("remove", &path))
     }
 
@@ -181,12 +181,12 @@ pub(super) struct Writer {
     buffer: Vec<u8>,
     last: Entry,
     /// The unfinished block of each level, from the leaves up.
-    open: Vec<Open>,
+    open: Vec<OpenBlock>,
     has_name: bool,
 }
 
 #[derive(Default)]
-struct Open {
+struct OpenBlock {
     separator: Vec<u8>,
     bytes: Vec<u8>,
     /// The separator of the block's last child.
@@ -202,7 +202,7 @@ impl Writer {
         block_bytes: usize,
     ) -> Result<Self, StorageError> {
         let temporary = format!("{}{TEMPORARY}", name(number));
-        let full = path(SORTED_FOLDER, &temporary);
+        let full = path(SORTED_INDEX_DIR, &temporary);
         let file = disk.create(&full).map_err(StorageError::io("create", &full))?;
         let at = (FRAME_BYTES + head.to_bytes().len()) as u64;
         Ok(Self {
@@ -215,7 +215,7 @@ impl Writer {
             at,
             buffer: Vec::new(),
             last: Entry::default(),
-            open: vec![Open::default()],
+            open: vec![OpenBlock::default()],
             has_name: false,
         })
     }
@@ -248,7 +248,7 @@ impl Writer {
             while leaf.len() < self.block_bytes
                 && let Some(numbers) = keys.next()
             {
-                self.last.write_same(leaf, &numbers);
+                self.last.write_same_name(leaf, &numbers);
                 self.head.keys += 1;
             }
         }
@@ -257,14 +257,14 @@ impl Writer {
 
     /// Writes the unfinished block of `level` and adds it to its parent.
     fn end_block(&mut self, level: usize) -> Result<(), StorageError> {
-        let Open { separator, mut bytes, .. } = std::mem::take(&mut self.open[level]);
+        let OpenBlock { separator, mut bytes, .. } = std::mem::take(&mut self.open[level]);
         let child = Child { separator, block: self.write_block(&bytes)? };
         // Reuse the buffer for the next block.
         bytes.clear();
         self.open[level].bytes = bytes;
         let above = level + 1;
         if above == self.open.len() {
-            self.open.push(Open::default());
+            self.open.push(OpenBlock::default());
         }
         if self.open[above].bytes.len() >= self.block_bytes {
             self.end_block(above)?;
@@ -292,15 +292,15 @@ impl Writer {
             0 => self.file.write_at(self.at, &self.buffer),
             _ => framed::write_part(&mut *self.file, self.at, &self.buffer),
         };
-        written.map_err(self.failed("write"))?;
+        written.map_err(self.map_io_error("write"))?;
         self.at += self.buffer.len() as u64;
         self.buffer.clear();
         give_way();
         Ok(())
     }
 
-    fn failed(&self, action: &'static str) -> impl FnOnce(std::io::Error) -> StorageError {
-        let file = path(SORTED_FOLDER, &self.temporary);
+    fn map_io_error(&self, action: &'static str) -> impl FnOnce(std::io::Error) -> StorageError {
+        let file = path(SORTED_INDEX_DIR, &self.temporary);
         move |source| StorageError::Io { action, file, source }
     }
 
@@ -319,14 +319,15 @@ impl Writer {
         self.head.inner = level as u32;
         self.flush()?;
         let head = FORMAT.frame(&self.head.to_bytes());
-        self.file.write_at(0, &head).map_err(self.failed("write"))?;
+        self.file.write_at(0, &head).map_err(self.map_io_error("write"))?;
         let name = name(self.number);
         if self.head.level > 0 {
-            self.file.sync().map_err(self.failed("sync"))?;
-            framed::publish(&*self.disk, SORTED_FOLDER, &self.temporary, &name)?;
+            self.file.sync().map_err(self.map_io_error("sync"))?;
+            framed::publish(&*self.disk, SORTED_INDEX_DIR, &self.temporary, &name)?;
         } else {
-            let (from, to) = (path(SORTED_FOLDER, &self.temporary), path(SORTED_FOLDER, &name));
-            self.disk.rename(&from, &to).map_err(self.failed("name"))?;
+            let (from, to) =
+                (path(SORTED_INDEX_DIR, &self.temporary), path(SORTED_INDEX_DIR, &name));
+            self.disk.rename(&from, &to).map_err(self.map_io_error("name"))?;
         }
         self.has_name = true;
         IndexFile::open(&*self.disk, self.number)
@@ -337,7 +338,7 @@ impl Drop for Writer {
     fn drop(&mut self) {
         if !self.has_name {
             // Free the space, as the disk may be full. Any leftover is removed at the next startup.
-            let _ = self.disk.remove(&path(SORTED_FOLDER, &self.temporary));
+            let _ = self.disk.remove(&path(SORTED_INDEX_DIR, &self.temporary));
         }
     }
 }

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::cursor::{Cursor, Merged};
+use super::cursor::{Cursor, MergeCursor};
 use super::file::{Head, IndexFile, Writer};
 use super::{Held, Shape};
 use crate::seams::Disk;
@@ -21,11 +21,11 @@ pub(super) const UNMERGED_MAX: usize = 32;
 /// records, and takes a few seconds to produce.
 const LEVEL_MAX: u32 = 3;
 /// Number of keys merged per step, which takes a few milliseconds.
-const KEYS_AT_ONCE: usize = 20_000;
+const KEYS_PER_STEP: usize = 20_000;
 
 pub(super) struct Merge {
     pub inputs: Vec<u64>,
-    keys: Merged,
+    keys: MergeCursor,
     writer: Writer,
 }
 
@@ -91,12 +91,12 @@ impl Merge {
         let head = Head { level, kinds, segments, ..Head::default() };
         let writer = Writer::begin(disk, number, head, shape.block_bytes);
         let writer = writer.map_err(|error| (None, error))?;
-        Ok(Self { inputs, keys: Merged::new(cursors), writer })
+        Ok(Self { inputs, keys: MergeCursor::new(cursors), writer })
     }
 
     /// Merges one batch of keys. Returns `false` once all keys are merged.
     pub fn go_on(&mut self) -> Result<bool, (Option<u64>, StorageError)> {
-        for _ in 0..KEYS_AT_ONCE {
+        for _ in 0..KEYS_PER_STEP {
             let Some(Cursor { entry, .. }) = self.keys.get() else { return Ok(false) };
             self.writer.push(&entry.name, &entry.numbers).map_err(|error| (None, error))?;
             self.keys.advance().map_err(|(file, error)| (Some(file), error))?;

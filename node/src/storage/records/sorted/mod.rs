@@ -27,9 +27,9 @@ mod tests;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use self::back::BackCursor;
+use self::back::ReverseCursor;
 use self::catalogue::Catalogue;
-use self::cursor::{Cursor, Merged};
+use self::cursor::{Cursor, MergeCursor};
 use self::file::{Head, IndexFile, Writer};
 use self::merge::{Choice, Merge};
 use super::index::{KINDS, Pair, RecordIndex, RecordPosition};
@@ -40,9 +40,9 @@ use crate::storage::StorageError;
 use crate::storage::framed;
 
 /// The index subdirectory of the data directory.
-pub const SORTED_FOLDER: &str = "sorted-index";
+pub const SORTED_INDEX_DIR: &str = "sorted-index";
 /// The catalogue subdirectory of the index directory.
-const CATALOGUE_FOLDER: &str = "list";
+const CATALOGUE_DIR: &str = "list";
 /// Target block size in bytes, about 300 keys.
 const BLOCK_BYTES: usize = 4 << 10;
 
@@ -145,7 +145,7 @@ impl SortedIndex {
     ///
     /// Returns [`StorageError::Index`] if the catalogue can be neither opened nor created.
     pub fn open(disk: RealDisk) -> Result<Self, StorageError> {
-        let catalogue = Catalogue::open(&disk.root().join(SORTED_FOLDER).join(CATALOGUE_FOLDER))?;
+        let catalogue = Catalogue::open(&disk.root().join(SORTED_INDEX_DIR).join(CATALOGUE_DIR))?;
         let shape = Shape { kinds: KINDS, block_bytes: BLOCK_BYTES, fan_in: merge::FAN_IN };
         Ok(Self::with_shape(Arc::new(disk), catalogue, shape))
     }
@@ -199,7 +199,7 @@ impl SortedIndex {
 
     fn write(&self, number: u64, head: Head, keys: Keys) -> Result<IndexFile, StorageError> {
         let mut writer = Writer::begin(self.disk.clone(), number, head, self.shape.block_bytes)?;
-        keys.each_name(|name, keys| writer.push_all(name, keys))?;
+        keys.for_each_name(|name, keys| writer.push_all(name, keys))?;
         let file = writer.finish()?;
         self.catalogue.add(number, file.head.checksum());
         Ok(file)
@@ -256,9 +256,9 @@ impl RecordIndex for SortedIndex {
     fn begin(&self, there: &[SegmentIdentity]) -> Result<(), StorageError> {
         let mut merge = self.merge.lock().unwrap_or_else(PoisonError::into_inner);
         *merge = None;
-        framed::remove_temporary(&*self.disk, SORTED_FOLDER)?;
+        framed::remove_temporary(&*self.disk, SORTED_INDEX_DIR)?;
         let names =
-            self.disk.list(SORTED_FOLDER).map_err(StorageError::io("list", SORTED_FOLDER))?;
+            self.disk.list(SORTED_INDEX_DIR).map_err(StorageError::io("list", SORTED_INDEX_DIR))?;
         let listed = self.catalogue.files();
         let is_listed = |file: &IndexFile| {
             let checksum = listed.as_ref().map(|listed| listed.get(&file.number));
@@ -348,7 +348,7 @@ impl RecordIndex for SortedIndex {
                 Cursor::seek(file, live, after).map_err(|error| failed((number, error)))?;
             cursors.extend(cursor);
         }
-        let mut keys = Merged::new(cursors);
+        let mut keys = MergeCursor::new(cursors);
         let mut found = Vec::new();
         while found.len() < limit
             && let Some(Cursor { entry, segment, .. }) = keys.get()
@@ -377,7 +377,7 @@ impl RecordIndex for SortedIndex {
         let mut cursors = Vec::new();
         for Held { file, live } in self.files_for(before)? {
             let number = file.number;
-            let cursor = BackCursor::seek(file, live, before);
+            let cursor = ReverseCursor::seek(file, live, before);
             cursors.push(cursor.map_err(|error| failed(number, error))?);
         }
         let mut found = Vec::new();

@@ -194,7 +194,7 @@ impl Pairs {
     }
 
     fn count_files(&self) -> usize {
-        self.disk.list(SORTED_FOLDER).unwrap().len()
+        self.disk.list(SORTED_INDEX_DIR).unwrap().len()
     }
 }
 
@@ -289,7 +289,7 @@ fn index_is_rebuildable_after_crash_at_any_step() {
         while pairs.files.tend().unwrap() {}
         pairs.compare(20);
         let is_left = |name: &String| name.ends_with(".tmp");
-        assert!(!pairs.disk.list(SORTED_FOLDER).unwrap().iter().any(is_left));
+        assert!(!pairs.disk.list(SORTED_INDEX_DIR).unwrap().iter().any(is_left));
         let may_lack = failed.map_or(0, |first| 10 - first);
         assert!(lacked as u64 <= may_lack, "{lacked} after {changes} changes");
         if is_whole {
@@ -366,7 +366,7 @@ fn only_catalogued_files_are_used() {
         index.add(segment, Keys::default()).unwrap();
     }
     // The catalogue is already open elsewhere.
-    let list = folder.path().join(SORTED_FOLDER).join(CATALOGUE_FOLDER);
+    let list = folder.path().join(SORTED_INDEX_DIR).join(CATALOGUE_DIR);
     let refused = Catalogue::open_within(&list, Duration::ZERO).err().unwrap();
     assert!(matches!(refused, StorageError::Index { .. }), "{refused:?}");
     drop(index);

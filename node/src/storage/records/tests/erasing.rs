@@ -23,12 +23,12 @@ fn erasure_covers_records_that_arrive_later() {
     store.restored(29, LogTime(29_000));
     store.write_segment(20..=29, with_customers(20..=29)).unwrap();
     forget();
-    assert!(store.has_forgotten(&whom));
+    assert!(store.is_erasure_complete(&whom));
     store.write_segment(1..=19, with_customers(1..=19)).unwrap();
-    assert!(!store.has_forgotten(&whom) && is_named());
+    assert!(!store.is_erasure_complete(&whom) && is_named());
     forget();
     let named: Vec<_> = store.records(1..=29).unwrap().into_iter().filter(names_customer).collect();
-    assert!(store.has_forgotten(&whom) && named.iter().all(|logged| logged.index >= 25));
+    assert!(store.is_erasure_complete(&whom) && named.iter().all(|logged| logged.index >= 25));
 }
 
 /// Returns records in which every seventh contact has a customer, whose rating follows in the next
@@ -166,7 +166,7 @@ fn erasure_waits_only_for_unreadable_segment() {
         let (file, aside) = (&segment_files(&folder)[unreadable], folder.path().join("aside"));
         fs::rename(file, &aside).unwrap();
         while erase_step(&store, &whom).is_ok_and(|more| more) {}
-        assert!(erase_step(&store, &whom).is_err() && !store.has_forgotten(&whom));
+        assert!(erase_step(&store, &whom).is_err() && !store.is_erasure_complete(&whom));
         let names_customer = |logged: &LoggedRecord| match &logged.record {
             Record::Contact(contact) => whom.has(logged.index, contact),
             _ => false,

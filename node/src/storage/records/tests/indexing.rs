@@ -3,7 +3,7 @@
 use std::os::unix::fs::FileExt;
 
 use super::*;
-use crate::storage::records::upkeep::AT_ONCE_RECORDS;
+use crate::storage::records::upkeep::INLINE_RECORDS_MAX;
 
 /// An index that records the start key of each search.
 #[derive(Default)]
@@ -82,14 +82,14 @@ fn search_falls_back_to_older_keys_until_reindexed() {
     let (sales, lviv) = (QueueId::new("sales").unwrap(), SiteId::new("lviv").unwrap());
     let declined = |among| By::Marked(Mark::Declined, among);
     let (of_sales, of_lviv) =
-        (declined(Among::Queue(sales.clone())), declined(Among::Site(lviv.clone())));
+        (declined(MarkScope::Queue(sales.clone())), declined(MarkScope::Site(lviv.clone())));
     let [marks, sites] = [&of_sales, &By::Site(lviv.clone())].map(|by| by.prefix()[0]);
     for (lacks, by, findable) in [
         (vec![], &of_sales, &of_sales),
         (vec![marks], &of_sales, &By::Queue(sales)),
         (vec![marks], &of_lviv, &By::Site(lviv)),
         (vec![marks, sites], &of_lviv, &By::Time),
-        (vec![marks], &declined(Among::All), &By::Time),
+        (vec![marks], &declined(MarkScope::All), &By::Time),
     ] {
         let folder = new_folder();
         let index = Noting { lacks, ..Noting::default() };
@@ -114,7 +114,7 @@ fn missing_index_file_is_rebuilt() {
         fs::remove_file(&file).unwrap();
         assert!(answers_for(&in_files(&folder), &of(0..=19)), "without {}", file.display());
     }
-    fs::remove_dir_all(folder.path().join(SORTED_FOLDER)).unwrap();
+    fs::remove_dir_all(folder.path().join(SORTED_INDEX_DIR)).unwrap();
     assert!(answers_for(&in_files(&folder), &of(0..=19)));
 }
 
@@ -189,7 +189,7 @@ fn unindexable_records_are_kept_and_searches_fail() {
     let folder = new_folder();
     let store = in_files(&folder);
     write(&store, 0..=9);
-    let (index, aside) = (folder.path().join(SORTED_FOLDER), folder.path().join("aside"));
+    let (index, aside) = (folder.path().join(SORTED_INDEX_DIR), folder.path().join("aside"));
     fs::rename(&index, &aside).unwrap();
     fs::write(&index, "in the way").unwrap();
     write(&store, 10..=19);
@@ -205,7 +205,7 @@ fn unindexable_records_are_kept_and_searches_fail() {
 #[test]
 fn searches_are_rejected_during_background_indexing() {
     let folder = new_folder();
-    let last = AT_ONCE_RECORDS / 2;
+    let last = INLINE_RECORDS_MAX / 2;
     let store = in_memory(&folder).unwrap();
     write(&store, 0..=last / 2);
     write(&store, last / 2 + 1..=last);

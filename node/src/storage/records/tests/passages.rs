@@ -153,10 +153,10 @@ fn history_chunk_is_found_by_report_keys_not_contact_key() {
     let passages = [all[0].clone(), all[2].clone()];
     let sales = || QueueId::new("sales").unwrap();
     for by in [
-        By::OfferedInVain(AgentId::new("anna").unwrap()),
+        By::FailedOffer(AgentId::new("anna").unwrap()),
         By::Site(SiteId::new("lviv").unwrap()),
-        By::Marked(Mark::Declined, Among::Queue(QueueId::new("billing").unwrap())),
-        By::Marked(Mark::Overflowed, Among::Queue(sales())),
+        By::Marked(Mark::Declined, MarkScope::Queue(QueueId::new("billing").unwrap())),
+        By::Marked(Mark::Overflowed, MarkScope::Queue(sales())),
     ] {
         assert_eq!(found(&store, by.clone()), passages, "{by:?}");
     }

@@ -61,7 +61,7 @@ async fn ingress_reattaches_after_its_node_is_declared_lost() {
 fn streams_per_ingress_are_limited() {
     let scene = Scene::new();
     let streams: Vec<_> = (0..STREAMS_PER_INGRESS_MAX).map(|_| scene.attach("edge")).collect();
-    assert_eq!(scene.connected.attaching(principal("edge")).err(), Some(NoPlace::TooMany));
+    assert_eq!(scene.connected.attaching(principal("edge")).err(), Some(StreamRejection::TooMany));
     drop(streams);
     assert!(scene.connected.attaching(principal("edge")).is_ok());
 }
@@ -70,7 +70,7 @@ fn streams_per_ingress_are_limited() {
 async fn slow_ingress_is_disconnected() {
     let mut scene = Scene::new();
     let (place, edge) = scene.attach("edge");
-    for n in 0..=INGRESS_WAITING_MAX {
+    for n in 0..=INGRESS_OUTBOX_MAX {
         scene.must("edge", ContactCommand::RecordCsat { contact: contact("c-0"), score: 50 });
         if n == 0 {
             scene.call("edge", "c-0");

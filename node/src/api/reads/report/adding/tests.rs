@@ -278,7 +278,7 @@ fn repeats_are_counted_on_disk_and_in_memory() {
         let time = LogTime(0)..LogTime(40 * DAY.0);
         let mut report = Report::new(Subject::Queue, time.clone(), Scale::default());
         let (within, now) = (Millis::days(7), LogTime(35 * DAY.0));
-        let asked = AskedRepeats { within, now, forgotten: Forgotten::default() };
+        let asked = RepeatsQuery { within, now, forgotten: Forgotten::default() };
         let lacks_some =
             count_repeats(&store, &recent, &mut report, time, &asked, || true).unwrap();
         assert!(!lacks_some);
@@ -306,7 +306,8 @@ fn report_compares_with_previous_day() {
     };
     let earlier = Earlier { asked: of_day(0), days: 1, zone: None };
     let (report, _) =
-        add_up_both(&store, &recent, of_day(1), Some(earlier), None, || true).unwrap();
+        aggregate_with_comparison(&store, &recent, of_day(1), Some(earlier), None, || true)
+            .unwrap();
     let rows = report.into_rows().into_iter();
     let ready = |row: Row| (row.ready.0, row.earlier.map(|earlier| earlier.ready.0));
     let rows: Vec<_> = rows.map(|((from, _), row)| (from.0 - DAY.0, ready(row))).collect();
