@@ -5,7 +5,7 @@ pub struct AppendRequest {
     /// The leader.
     #[prost(message, optional, tag = "1")]
     pub vote: ::core::option::Option<super::super::stored::v1::Vote>,
-    /// The entry before the first. Absent: from the beginning.
+    /// The entry preceding `entries`. Absent if they start the log.
     #[prost(message, optional, tag = "2")]
     pub previous: ::core::option::Option<super::super::stored::v1::LogId>,
     /// New entries; none in a heartbeat.
@@ -28,7 +28,7 @@ pub struct LogEntry {
     #[prost(bytes = "bytes", tag = "2")]
     pub payload: ::prost::bytes::Bytes,
 }
-/// What became of one AppendRequest.
+/// The result of an AppendRequest.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct AppendResponse {
     /// Required.
@@ -50,10 +50,10 @@ pub mod append_response {
         /// On disk up to here.
         #[prost(message, tag = "1")]
         Matched(Matched),
-        /// Has another entry, or none, where the previous one should be.
+        /// The follower's entry at `previous` is missing or different.
         #[prost(message, tag = "2")]
         Conflict(super::super::super::stored::v1::LogId),
-        /// Follows somebody newer.
+        /// The follower has seen a higher vote.
         #[prost(message, tag = "3")]
         HigherVote(super::super::super::stored::v1::Vote),
     }
@@ -64,7 +64,7 @@ pub struct VoteRequest {
     /// The candidate.
     #[prost(message, optional, tag = "1")]
     pub vote: ::core::option::Option<super::super::stored::v1::Vote>,
-    /// The end of its log. Absent: it is empty.
+    /// The candidate's last log entry. Absent if its log is empty.
     #[prost(message, optional, tag = "2")]
     pub last: ::core::option::Option<super::super::stored::v1::LogId>,
     /// Whether a leader asked it to stand.
@@ -80,7 +80,7 @@ pub struct VoteResponse {
     /// Whether that is the candidate.
     #[prost(bool, tag = "2")]
     pub granted: bool,
-    /// The end of the voter's log. Absent: it is empty.
+    /// The voter's last log entry. Absent if its log is empty.
     #[prost(message, optional, tag = "3")]
     pub last: ::core::option::Option<super::super::stored::v1::LogId>,
 }
@@ -93,14 +93,14 @@ pub struct TransferLeaderRequest {
     /// The node that is to stand.
     #[prost(uint64, tag = "2")]
     pub to: u64,
-    /// What it must have on disk. Absent: nothing.
+    /// The entry that the target must have on disk. Absent if there is none.
     #[prost(message, optional, tag = "3")]
     pub last: ::core::option::Option<super::super::stored::v1::LogId>,
 }
-/// What became of it.
+/// The result of a leadership transfer.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct TransferLeaderResponse {
-    /// Absent: the node stands.
+    /// Absent if the node starts an election.
     #[prost(oneof = "transfer_leader_response::Refusal", tags = "1, 2")]
     pub refusal: ::core::option::Option<transfer_leader_response::Refusal>,
 }
@@ -109,11 +109,11 @@ pub mod transfer_leader_response {
     /// The end of a log.
     #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct NotFlushed {
-        /// The last entry on disk. Absent: none.
+        /// The last entry on disk. Absent if the log is empty.
         #[prost(message, optional, tag = "1")]
         pub last: ::core::option::Option<super::super::super::stored::v1::LogId>,
     }
-    /// Absent: the node stands.
+    /// Absent if the node starts an election.
     #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Oneof)]
     pub enum Refusal {
         /// It follows another leader.
@@ -142,7 +142,7 @@ pub mod snapshot_chunk {
         Data(::prost::bytes::Bytes),
     }
 }
-/// What snapshot comes.
+/// The header of a snapshot transfer.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SnapshotStart {
     /// The leader that sends it.
@@ -168,8 +168,8 @@ pub struct FetchRecordsRequest {
     /// Last index.
     #[prost(uint64, tag = "2")]
     pub to: u64,
-    /// Only the latest of them, as far as one file of the node has them; also if it lacks others. Who asks so
-    /// keeps what comes, and asks again for the rest.
+    /// Requests only the newest records in the range, up to one file's worth, even if the node lacks
+    /// others. The caller keeps them and requests the rest separately.
     #[prost(bool, tag = "3")]
     pub latest: bool,
 }
@@ -179,7 +179,7 @@ pub struct RecordsChunk {
     /// The records.
     #[prost(message, repeated, tag = "1")]
     pub records: ::prost::alloc::vec::Vec<LoggedRecord>,
-    /// All records of entries from `from` up to here have been sent. Absent: more of them come.
+    /// All records from `from` up to this index have been sent. Absent if more follow.
     #[prost(uint64, optional, tag = "2")]
     pub covered_to: ::core::option::Option<u64>,
     /// The first entry that this message and those before it since the last `covered_to` are about.
@@ -189,7 +189,7 @@ pub struct RecordsChunk {
     #[prost(bool, tag = "4")]
     pub deleted: bool,
 }
-/// A record with the place in the log that made it.
+/// A record and the log position that produced it.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct LoggedRecord {
     /// Index of the entry.
@@ -228,21 +228,21 @@ pub struct EventsChunk {
     #[prost(bytes = "bytes", tag = "2")]
     pub data: ::prost::bytes::Bytes,
 }
-/// Hours of which screens are wanted.
+/// A request for the dashboard snapshots of given hours.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct FetchScreensRequest {
     /// ms since 1970-01-01T00:00:00Z, each; at most 1,000.
     #[prost(uint64, repeated, tag = "1")]
     pub hours_ms: ::prost::alloc::vec::Vec<u64>,
 }
-/// Some of them.
+/// A batch of dashboard snapshots.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ScreensChunk {
     /// In the order in which their hours were asked for.
     #[prost(message, repeated, tag = "1")]
     pub minutes: ::prost::alloc::vec::Vec<super::super::stored::v1::ScreenMinute>,
 }
-/// No fields: the metadata says who asks.
+/// Empty; the metadata identifies the caller.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ReadIndexRequest {}
 /// Where a linearizable read may be served.
@@ -260,7 +260,7 @@ pub mod read_index_response {
         /// Apply up to this index first.
         #[prost(uint64, tag = "1")]
         Index(u64),
-        /// This node does not lead, or cannot tell just now.
+        /// This node is not the leader, or cannot currently confirm that it is.
         #[prost(message, tag = "2")]
         NotLeader(super::NotLeader),
     }
@@ -268,7 +268,7 @@ pub mod read_index_response {
 /// This node does not lead.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct NotLeader {
-    /// Who does. Absent: nobody known.
+    /// The leader. Absent if unknown.
     #[prost(uint64, optional, tag = "1")]
     pub leader: ::core::option::Option<u64>,
 }
@@ -279,23 +279,23 @@ pub struct HandOverRequest {
     #[prost(bytes = "bytes", tag = "1")]
     pub submission: ::prost::bytes::Bytes,
 }
-/// The version of the rules should be raised.
+/// A forwarded request to raise the feature level.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RaiseVersionRequest {
     /// An encoded stored Submission whose command is RaiseVersion.
     #[prost(bytes = "bytes", tag = "1")]
     pub submission: ::prost::bytes::Bytes,
 }
-/// Tell me about yourself.
+/// A request for a node's status.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ProbeRequest {
-    /// The asker's wall clock: ms since 1970-01-01T00:00:00Z.
+    /// The caller's wall clock, in ms since 1970-01-01T00:00:00Z.
     #[prost(uint64, tag = "1")]
     pub wall_ms: u64,
-    /// Whether the answer should have the lines of the node.
+    /// Whether to include the node's links.
     #[prost(bool, tag = "2")]
     pub lines: bool,
-    /// Whether the asker has just started, and wants to know what it may have forgotten.
+    /// Whether the caller has just started and is checking for a disk rollback.
     #[prost(bool, tag = "3")]
     pub began: bool,
 }
@@ -308,31 +308,31 @@ pub struct ProbeResponse {
     /// The last index it applied.
     #[prost(uint64, tag = "2")]
     pub applied: u64,
-    /// The checkpoint it keeps. Absent: none yet.
+    /// The retained checkpoint. Absent if there is none yet.
     #[prost(message, optional, tag = "3")]
     pub checkpoint: ::core::option::Option<Checkpoint>,
-    /// The latest version of the rules that its program knows. Absent: 1.
+    /// The highest feature level that the node supports. Defaults to 1.
     #[prost(uint32, optional, tag = "4")]
     pub rules: ::core::option::Option<u32>,
-    /// The version of its program, at most 64 bytes. Empty: it does not say.
+    /// The software version, at most 64 bytes. Empty if not reported.
     #[prost(string, tag = "5")]
     pub program: ::prost::alloc::string::String,
-    /// Whether it keeps the key of the cluster's authority.
+    /// Whether the node holds the CA key.
     #[prost(bool, tag = "6")]
     pub keeps_authority: bool,
-    /// Room on the disk that has its log, in bytes: free, and in all. 0: it does not say.
+    /// Free and total space on the log's disk, in bytes. 0 if not reported.
     #[prost(uint64, tag = "7")]
     pub disk_free: u64,
     #[prost(uint64, tag = "8")]
     pub disk_size: u64,
-    /// Until when its certificate is valid: ms since 1970-01-01T00:00:00Z. Absent: it does not say.
+    /// The certificate's expiry, in ms since 1970-01-01T00:00:00Z. Absent if not reported.
     #[prost(uint64, optional, tag = "9")]
     pub certificate_until_ms: ::core::option::Option<u64>,
     /// Whether records are missing or damaged there.
     #[prost(bool, tag = "10")]
     pub lacks_records: bool,
-    /// Log time of the oldest and the newest record that it may still have to fetch: ms since
-    /// 1970-01-01T00:00:00Z. Absent: it has all, or does not say.
+    /// The log time of the oldest and newest records that the node may still need to fetch, in ms
+    /// since 1970-01-01T00:00:00Z. Absent if nothing is missing or the range is not reported.
     #[prost(uint64, optional, tag = "11")]
     pub records_missing_from_ms: ::core::option::Option<u64>,
     #[prost(uint64, optional, tag = "12")]
@@ -340,7 +340,7 @@ pub struct ProbeResponse {
     /// The log ranges whose records are missing or damaged there, in their order: the first and the last entry of each.
     #[prost(uint64, repeated, tag = "13")]
     pub records_lacking: ::prost::alloc::vec::Vec<u64>,
-    /// Its lines to other nodes, if they were asked for. Those that it does not know are left out.
+    /// Links to other nodes, if requested. Links of unknown status are omitted.
     #[prost(message, repeated, tag = "14")]
     pub lines: ::prost::alloc::vec::Vec<Line>,
     /// The last entry it applied.
@@ -352,39 +352,41 @@ pub struct ProbeResponse {
     /// Whether the node holds an island that is not completely merged.
     #[prost(bool, tag = "31")]
     pub has_unmerged_island: bool,
-    /// The disk of the node went back: it had lost what it acknowledged when it started, some minutes ago at most.
+    /// Whether the node detected a disk rollback at a start within the last few minutes.
     #[prost(bool, tag = "16")]
     pub went_back: bool,
-    /// Likewise, and it has not caught up yet.
+    /// Whether the node has yet to catch up after a disk rollback.
     #[prost(bool, tag = "17")]
     pub lacks_log: bool,
-    /// For an asker that has just started. Absent: the node is of an earlier release.
+    /// Rollback detection data for a caller that has just started. Absent if the node runs an earlier
+    /// release.
     #[prost(message, optional, tag = "18")]
     pub remembered: ::core::option::Option<Remembered>,
-    /// Where the asker's disk runs, if it runs twice: host:port, as the asker and its copy say.
+    /// If the caller's data directory is cloned, the host:port addresses advertised by the caller and
+    /// its clone.
     #[prost(string, repeated, tag = "19")]
     pub asker_runs_at: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
-/// What a node knows that another one may have forgotten.
+/// What a node knows about a peer's progress, for detecting a disk rollback.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Remembered {
-    /// The last entry that the other one is known to have had. Absent: none.
+    /// The last entry that the peer is known to have had. Absent if there is none.
     #[prost(message, optional, tag = "1")]
     pub had: ::core::option::Option<super::super::stored::v1::LogId>,
-    /// The end of this node's log. Absent: it is empty.
+    /// This node's last log entry. Absent if its log is empty.
     #[prost(message, optional, tag = "2")]
     pub last: ::core::option::Option<super::super::stored::v1::LogId>,
     /// Whom this node follows, or voted for.
     #[prost(message, optional, tag = "3")]
     pub vote: ::core::option::Option<super::super::stored::v1::Vote>,
 }
-/// The line from a node to another one.
+/// The link to another node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Line {
     /// The other node.
     #[prost(uint64, tag = "1")]
     pub node: u64,
-    /// The last round trip, in microseconds. Absent: the line is broken, the other node has not answered for 3 s.
+    /// The latest round-trip time, in microseconds. Absent if the link is down: no response for 3 s.
     #[prost(uint64, optional, tag = "2")]
     pub round_trip_us: ::core::option::Option<u64>,
 }
@@ -398,7 +400,7 @@ pub struct Checkpoint {
     #[prost(bytes = "bytes", tag = "2")]
     pub hash: ::prost::bytes::Bytes,
 }
-/// Asks who is a member.
+/// A request for the members.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct MembersRequest {}
 /// The members that a node knows.
@@ -408,10 +410,10 @@ pub struct MembersResponse {
     #[prost(message, repeated, tag = "1")]
     pub members: ::prost::alloc::vec::Vec<super::super::stored::v1::Member>,
 }
-/// Asks for the authority's key.
+/// A request for the CA key.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct FetchAuthorityRequest {}
-/// The authority's key, if it is kept here. A secret: never logged, never stored but in a file of its own.
+/// The CA key, if this node holds it. Secret: never logged, and stored only in its own file.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 #[prost(skip_debug)]
 pub struct FetchAuthorityResponse {
@@ -419,14 +421,15 @@ pub struct FetchAuthorityResponse {
     #[prost(bytes = "bytes", tag = "1")]
     pub pem: ::prost::bytes::Bytes,
 }
-/// A member wants a certificate of a new key.
+/// A member's request for a certificate for a new key.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RenewRequest {
-    /// PKCS #10, DER: an Ed25519 or P-256 key, signed with itself. Names in it do not count: it is for who asks.
+    /// A self-signed PKCS #10 request in DER, with an Ed25519 or P-256 key. Names in it are ignored;
+    /// the subject is the caller.
     #[prost(bytes = "bytes", tag = "1")]
     pub signing_request: ::prost::bytes::Bytes,
 }
-/// What it gets.
+/// The renewed certificate.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RenewResponse {
     /// Its certificate, DER.
@@ -466,8 +469,8 @@ pub struct EndDrillRequest {
 /// The node takes part again.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct EndDrillResponse {
-    /// The last entry that it had applied just before it took part again: nothing came from others while it
-    /// was cut off. Absent: it was not, or has been started again since and does not know.
+    /// The last entry applied before rejoining, which shows that nothing was received during the
+    /// isolation. Absent if the node was not isolated or has restarted since.
     #[prost(message, optional, tag = "1")]
     pub applied: ::core::option::Option<super::super::stored::v1::LogId>,
 }
@@ -672,7 +675,7 @@ pub mod peer_client {
                 .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "InstallSnapshot"));
             self.inner.client_streaming(req, path, codec).await
         }
-        /// Records of a range of the log, for a node that got its state by snapshot.
+        /// Streams the records of a log range, for a node that received its state by snapshot.
         pub async fn fetch_records(
             &mut self,
             request: impl tonic::IntoRequest<super::FetchRecordsRequest>,
@@ -697,8 +700,8 @@ pub mod peer_client {
                 .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "FetchRecords"));
             self.inner.server_streaming(req, path, codec).await
         }
-        /// Events of a range of the log, the latest first, for a node that was not there. Ends without an error where the
-        /// node has no more.
+        /// Streams the events of a log range, newest first, for a node that missed them. Ends without an
+        /// error when no more are available.
         pub async fn fetch_events(
             &mut self,
             request: impl tonic::IntoRequest<super::FetchEventsRequest>,
@@ -723,7 +726,7 @@ pub mod peer_client {
                 .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "FetchEvents"));
             self.inner.server_streaming(req, path, codec).await
         }
-        /// Screens of some hours, for a node that was not there.
+        /// Streams dashboard snapshots for the given hours, for a node that missed them.
         pub async fn fetch_screens(
             &mut self,
             request: impl tonic::IntoRequest<super::FetchScreensRequest>,
@@ -774,7 +777,7 @@ pub mod peer_client {
                 .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "ReadIndex"));
             self.inner.unary(req, path, codec).await
         }
-        /// Somebody whom this node authenticated wants another node to lead. Only the leader does it.
+        /// Forwards a leadership transfer from a client that the sender authenticated. Leader only.
         pub async fn hand_over(
             &mut self,
             request: impl tonic::IntoRequest<super::HandOverRequest>,
@@ -799,8 +802,8 @@ pub mod peer_client {
                 .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "HandOver"));
             self.inner.unary(req, path, codec).await
         }
-        /// Somebody whom this node authenticated wants the version of the rules to be raised. Only the leader
-        /// does it, if every member's program knows the version.
+        /// Forwards a request to raise the feature level from a client that the sender authenticated.
+        /// Leader only; every member must support the level.
         pub async fn raise_version(
             &mut self,
             request: impl tonic::IntoRequest<super::RaiseVersionRequest>,
@@ -825,7 +828,7 @@ pub mod peer_client {
                 .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "RaiseVersion"));
             self.inner.unary(req, path, codec).await
         }
-        /// Clocks, positions, state hashes, programs, disks and certificates.
+        /// Returns the node's clock, log position, state hash, version, disk and certificate status.
         pub async fn probe(
             &mut self,
             request: impl tonic::IntoRequest<super::ProbeRequest>,
@@ -847,7 +850,7 @@ pub mod peer_client {
                 .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "Probe"));
             self.inner.unary(req, path, codec).await
         }
-        /// Whom this node knows as members, for one whose log is behind.
+        /// Returns the members known to this node, for a node whose log is behind.
         pub async fn members(
             &mut self,
             request: impl tonic::IntoRequest<super::MembersRequest>,
@@ -872,7 +875,7 @@ pub mod peer_client {
                 .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "Members"));
             self.inner.unary(req, path, codec).await
         }
-        /// The key of the cluster's authority, for a node that votes; from whoever keeps it.
+        /// Returns the CA key to a voter, if this node holds it.
         pub async fn fetch_authority(
             &mut self,
             request: impl tonic::IntoRequest<super::FetchAuthorityRequest>,
@@ -897,8 +900,8 @@ pub mod peer_client {
                 .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "FetchAuthority"));
             self.inner.unary(req, path, codec).await
         }
-        /// A new certificate for the node that asks, while its present one is good. Only a voter that keeps the
-        /// authority's key gives one.
+        /// Renews the caller's certificate while it is still valid. Served only by voters that hold the CA
+        /// key.
         pub async fn renew(
             &mut self,
             request: impl tonic::IntoRequest<super::RenewRequest>,
@@ -920,8 +923,8 @@ pub mod peer_client {
                 .insert(GrpcMethod::new("quorumcall.peer.v1.Peer", "Renew"));
             self.inner.unary(req, path, codec).await
         }
-        /// A drill is over, says who leads, or who sees that nobody can. It is answered by a
-        /// node of a city that is lost for a drill: it comes back.
+        /// Ends a drill's isolation. Sent by the leader, or by a node that finds that no leader can be
+        /// elected. An isolated node responds and rejoins.
         pub async fn end_drill(
             &mut self,
             request: impl tonic::IntoRequest<super::EndDrillRequest>,
@@ -1031,7 +1034,7 @@ pub mod peer_server {
             >
             + std::marker::Send
             + 'static;
-        /// Records of a range of the log, for a node that got its state by snapshot.
+        /// Streams the records of a log range, for a node that received its state by snapshot.
         async fn fetch_records(
             &self,
             request: tonic::Request<super::FetchRecordsRequest>,
@@ -1045,8 +1048,8 @@ pub mod peer_server {
             >
             + std::marker::Send
             + 'static;
-        /// Events of a range of the log, the latest first, for a node that was not there. Ends without an error where the
-        /// node has no more.
+        /// Streams the events of a log range, newest first, for a node that missed them. Ends without an
+        /// error when no more are available.
         async fn fetch_events(
             &self,
             request: tonic::Request<super::FetchEventsRequest>,
@@ -1060,7 +1063,7 @@ pub mod peer_server {
             >
             + std::marker::Send
             + 'static;
-        /// Screens of some hours, for a node that was not there.
+        /// Streams dashboard snapshots for the given hours, for a node that missed them.
         async fn fetch_screens(
             &self,
             request: tonic::Request<super::FetchScreensRequest>,
@@ -1077,7 +1080,7 @@ pub mod peer_server {
             tonic::Response<super::ReadIndexResponse>,
             tonic::Status,
         >;
-        /// Somebody whom this node authenticated wants another node to lead. Only the leader does it.
+        /// Forwards a leadership transfer from a client that the sender authenticated. Leader only.
         async fn hand_over(
             &self,
             request: tonic::Request<super::HandOverRequest>,
@@ -1085,8 +1088,8 @@ pub mod peer_server {
             tonic::Response<super::super::super::api::v1::TransferLeaderResponse>,
             tonic::Status,
         >;
-        /// Somebody whom this node authenticated wants the version of the rules to be raised. Only the leader
-        /// does it, if every member's program knows the version.
+        /// Forwards a request to raise the feature level from a client that the sender authenticated.
+        /// Leader only; every member must support the level.
         async fn raise_version(
             &self,
             request: tonic::Request<super::RaiseVersionRequest>,
@@ -1094,17 +1097,17 @@ pub mod peer_server {
             tonic::Response<super::super::super::api::v1::Answer>,
             tonic::Status,
         >;
-        /// Clocks, positions, state hashes, programs, disks and certificates.
+        /// Returns the node's clock, log position, state hash, version, disk and certificate status.
         async fn probe(
             &self,
             request: tonic::Request<super::ProbeRequest>,
         ) -> std::result::Result<tonic::Response<super::ProbeResponse>, tonic::Status>;
-        /// Whom this node knows as members, for one whose log is behind.
+        /// Returns the members known to this node, for a node whose log is behind.
         async fn members(
             &self,
             request: tonic::Request<super::MembersRequest>,
         ) -> std::result::Result<tonic::Response<super::MembersResponse>, tonic::Status>;
-        /// The key of the cluster's authority, for a node that votes; from whoever keeps it.
+        /// Returns the CA key to a voter, if this node holds it.
         async fn fetch_authority(
             &self,
             request: tonic::Request<super::FetchAuthorityRequest>,
@@ -1112,14 +1115,14 @@ pub mod peer_server {
             tonic::Response<super::FetchAuthorityResponse>,
             tonic::Status,
         >;
-        /// A new certificate for the node that asks, while its present one is good. Only a voter that keeps the
-        /// authority's key gives one.
+        /// Renews the caller's certificate while it is still valid. Served only by voters that hold the CA
+        /// key.
         async fn renew(
             &self,
             request: tonic::Request<super::RenewRequest>,
         ) -> std::result::Result<tonic::Response<super::RenewResponse>, tonic::Status>;
-        /// A drill is over, says who leads, or who sees that nobody can. It is answered by a
-        /// node of a city that is lost for a drill: it comes back.
+        /// Ends a drill's isolation. Sent by the leader, or by a node that finds that no leader can be
+        /// elected. An isolated node responds and rejoins.
         async fn end_drill(
             &self,
             request: tonic::Request<super::EndDrillRequest>,

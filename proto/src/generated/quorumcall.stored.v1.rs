@@ -476,7 +476,7 @@ pub mod reply {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
 pub enum Channel {
-    /// Refused.
+    /// Invalid; always rejected.
     Unspecified = 0,
     /// A telephone call.
     Voice = 1,
@@ -488,8 +488,7 @@ pub enum Channel {
     Message = 4,
     /// A call that the centre makes back.
     Callback = 5,
-    /// A call that an agent makes to a customer. Queues do not list it, and nobody puts it in. Since version 3 of
-    /// the rules.
+    /// An agent's outbound call. It cannot be listed in a queue or enqueued. Requires feature level 3.
     Outgoing = 6,
 }
 impl Channel {
@@ -526,7 +525,7 @@ impl Channel {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
 pub enum Medium {
-    /// Refused.
+    /// Invalid; always rejected.
     Unspecified = 0,
     /// Talking: calls and callbacks.
     Voice = 1,
@@ -563,13 +562,13 @@ impl Medium {
         }
     }
 }
-/// What is configured of a queue.
+/// A queue's configuration.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct QueueConfig {
     /// The id.
     #[prost(string, tag = "1")]
     pub id: ::prost::alloc::string::String,
-    /// The name people see.
+    /// The display name.
     #[prost(string, tag = "2")]
     pub name: ::prost::alloc::string::String,
     /// Channels it takes, at least one.
@@ -578,22 +577,22 @@ pub struct QueueConfig {
     /// Service target; required.
     #[prost(message, optional, tag = "4")]
     pub target: ::core::option::Option<ServiceTarget>,
-    /// Rings, at most 8. None: one that asks for nothing.
+    /// Up to 8 routing steps. If empty, there is one step without requirements.
     #[prost(message, repeated, tag = "5")]
     pub steps: ::prost::alloc::vec::Vec<Step>,
-    /// What priorities are worth, each once. A priority not listed is worth nothing.
+    /// The head start for each priority, listed at most once. Unlisted priorities have none.
     #[prost(message, repeated, tag = "6")]
     pub head_starts: ::prost::alloc::vec::Vec<PriorityHeadStart>,
-    /// Among equal agents; required.
+    /// The strategy for choosing among equal agents. Required.
     #[prost(enumeration = "Strategy", tag = "7")]
     pub strategy: i32,
-    /// Among sites; required.
+    /// The policy for choosing among sites. Required.
     #[prost(message, optional, tag = "8")]
     pub site_policy: ::core::option::Option<SitePolicy>,
     /// How long an offer waits for an answer; not 0.
     #[prost(uint64, tag = "9")]
     pub offer_timeout_ms: u64,
-    /// How long the front end has to connect the two; not 0.
+    /// The time allowed for the ingress to bridge the parties. Must not be 0.
     #[prost(uint64, tag = "10")]
     pub connect_timeout_ms: u64,
     /// How long an agent who did not take a contact is not offered it again.
@@ -614,13 +613,13 @@ pub struct QueueConfig {
     /// The longest wait. 0: no limit.
     #[prost(uint64, tag = "16")]
     pub wait_max_ms: u64,
-    /// What happens to those over either; required.
+    /// The handling of contacts that exceed `length_max` or `wait_max_ms`. Required.
     #[prost(message, optional, tag = "17")]
     pub overflow: ::core::option::Option<Overflow>,
-    /// What happens to those who come while it is closed; required.
+    /// The handling of contacts that arrive while the queue is closed. Required.
     #[prost(message, optional, tag = "18")]
     pub closed: ::core::option::Option<Overflow>,
-    /// Opening hours. Absent: always open.
+    /// The calendar of opening hours. Absent if the queue is always open.
     #[prost(string, optional, tag = "19")]
     pub calendar: ::core::option::Option<::prost::alloc::string::String>,
     /// Whether desktops answer offers at once.
@@ -630,16 +629,16 @@ pub struct QueueConfig {
 /// A queue with all its fields.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct WholeQueue {
-    /// What it has had from the beginning; required.
+    /// The base configuration. Required.
     #[prost(message, optional, tag = "1")]
     pub config: ::core::option::Option<QueueConfig>,
-    /// How its customers are called back. Absent: 3 times, every 30 minutes.
+    /// The callback rules. Defaults to 3 attempts, 30 minutes apart.
     #[prost(message, optional, tag = "2")]
     pub callbacks: ::core::option::Option<CallbackRules>,
-    /// Which of its conversations are recorded. Absent: none.
+    /// The recording rules. Absent if nothing is recorded.
     #[prost(message, optional, tag = "3")]
     pub recording: ::core::option::Option<RecordingRules>,
-    /// What a CRM adds to its customers. Absent: nothing.
+    /// The screen pop rules. Absent if there is no CRM integration.
     #[prost(message, optional, tag = "4")]
     pub card: ::core::option::Option<CardRules>,
     /// Its latest fields. Absent: as by default.
@@ -1548,8 +1547,8 @@ pub struct AgentCommand {
 }
 /// Nested message and enum types in `AgentCommand`.
 pub mod agent_command {
-    /// Opens a session on a node, or takes over the one there is. A node that starts ends what is left
-    /// of its last life before its health is `SERVING`: a log-in that comes sooner may be ended by that.
+    /// Opens a session on a node, taking over any existing session. A starting node ends the sessions
+    /// of its previous run before it reports `SERVING`, which may also end an earlier log-in.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct LogIn {
         /// The agent.
@@ -1565,7 +1564,7 @@ pub mod agent_command {
         /// The agent.
         #[prost(string, tag = "1")]
         pub agent: ::prost::alloc::string::String,
-        /// The session.
+        /// The session's epoch.
         #[prost(uint64, tag = "2")]
         pub epoch: u64,
     }
@@ -1575,30 +1574,30 @@ pub mod agent_command {
         /// The agent.
         #[prost(string, tag = "1")]
         pub agent: ::prost::alloc::string::String,
-        /// The session.
+        /// The session's epoch.
         #[prost(uint64, tag = "2")]
         pub epoch: u64,
     }
-    /// The agent cannot.
+    /// Sets the agent not ready.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct NotReady {
         /// The agent.
         #[prost(string, tag = "1")]
         pub agent: ::prost::alloc::string::String,
-        /// The session.
+        /// The session's epoch.
         #[prost(uint64, tag = "2")]
         pub epoch: u64,
         /// Lunch, training: 1-200 bytes.
         #[prost(string, tag = "3")]
         pub reason: ::prost::alloc::string::String,
     }
-    /// Opens a medium that was closed because the agent let a contact ring.
+    /// Reopens a medium that was closed after a missed offer (RONA).
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct OpenMedium {
         /// The agent.
         #[prost(string, tag = "1")]
         pub agent: ::prost::alloc::string::String,
-        /// The session.
+        /// The session's epoch.
         #[prost(uint64, tag = "2")]
         pub epoch: u64,
         /// The medium; required.
@@ -1611,7 +1610,7 @@ pub mod agent_command {
         /// The agent.
         #[prost(string, tag = "1")]
         pub agent: ::prost::alloc::string::String,
-        /// The session.
+        /// The session's epoch.
         #[prost(uint64, tag = "2")]
         pub epoch: u64,
     }
@@ -1639,36 +1638,36 @@ pub mod agent_command {
         #[prost(string, tag = "1")]
         pub agent: ::prost::alloc::string::String,
     }
-    /// Names the phone that rings for the agent until the agent is offline. Since version 3 of the rules.
+    /// Selects the agent's phone until the agent goes offline. Requires feature level 3.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct UsePhone {
         /// The agent.
         #[prost(string, tag = "1")]
         pub agent: ::prost::alloc::string::String,
-        /// The session.
+        /// The session's epoch.
         #[prost(uint64, tag = "2")]
         pub epoch: u64,
-        /// The phone. Absent: that of the roster.
+        /// The phone. Defaults to the roster's phone.
         #[prost(message, optional, tag = "3")]
         pub phone: ::core::option::Option<super::Phone>,
-        /// Whether the agent works with the phone alone, and accepts offers by picking it up.
+        /// Whether the agent works in phone-only mode, accepting offers by answering the phone.
         #[prost(bool, tag = "4")]
         pub alone: bool,
     }
-    /// The agent calls a customer. The connector at the site of the agent's phone gets the contact: it rings that phone,
-    /// then the customer's. Since version 3 of the rules.
+    /// Places an outbound call. The connector at the site of the agent's phone rings that phone, then
+    /// the customer's. Requires feature level 3.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Call {
         /// The agent.
         #[prost(string, tag = "1")]
         pub agent: ::prost::alloc::string::String,
-        /// The session. Absent: whichever is the present one.
+        /// The session's epoch. Defaults to the current session.
         #[prost(uint64, optional, tag = "2")]
         pub epoch: ::core::option::Option<u64>,
         /// The id of the new contact, which is the idempotency key.
         #[prost(string, tag = "3")]
         pub contact: ::prost::alloc::string::String,
-        /// The queue on whose behalf it is: its wrap-up and its rules for recordings hold.
+        /// The queue on whose behalf the call is made. Its wrap-up and recording rules apply.
         #[prost(string, tag = "4")]
         pub queue: ::prost::alloc::string::String,
         /// The customer's number: 2-32 digits, with or without a `+` before them. It becomes the first attribute, `to`.
@@ -1678,13 +1677,14 @@ pub mod agent_command {
         #[prost(bytes = "bytes", tag = "6")]
         pub attributes: ::prost::bytes::Bytes,
     }
-    /// A gateway tells whether the agent's phone is in a call that is no contact. Since version 3 of the rules.
+    /// A gateway's report of whether the agent's phone is in a call outside the contact centre.
+    /// Requires feature level 3.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct PhoneInUse {
         /// The agent.
         #[prost(string, tag = "1")]
         pub agent: ::prost::alloc::string::String,
-        /// Whether it is: who was ready is not ready until it is over.
+        /// Whether the phone is in use. A ready agent is not ready until the call ends.
         #[prost(bool, tag = "2")]
         pub in_use: bool,
     }
@@ -1729,8 +1729,9 @@ pub struct ClusterCommand {
 }
 /// Nested message and enum types in `ClusterCommand`.
 pub mod cluster_command {
-    /// A city that is cut off from the majority serves its own callers from here on: an island. The first entry of its log, behind
-    /// the state that its node had of the cluster. Since version 4 of the rules.
+    /// Starts an island: a site partitioned from the quorum begins serving its own callers. This is
+    /// the first entry of the island's log, following the node's last cluster state. Requires feature
+    /// level 4.
     #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Isolated {
         /// Which island this is: a random number, not 0.
@@ -1740,52 +1741,53 @@ pub mod cluster_command {
         #[prost(uint64, tag = "2")]
         pub node: u64,
     }
-    /// The city is in the cluster again: its island takes nothing more, and what it has is handed back. The last entry of its log.
-    /// Since version 4 of the rules.
+    /// Ends an island once its site has rejoined the cluster. The island accepts no more work and is
+    /// merged. This is the last entry of its log. Requires feature level 4.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct EndIsland {
-        /// The city.
+        /// The site.
         #[prost(string, tag = "1")]
         pub site: ::prost::alloc::string::String,
     }
-    /// A part of what an island hands back to the cluster. Parts are taken in their order, each once. Since version 4 of the rules.
+    /// Merges one chunk of an island into the cluster. Chunks are applied in order, exactly once.
+    /// Requires feature level 4.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Adopt {
         /// The island; required.
         #[prost(message, optional, tag = "1")]
         pub island: ::core::option::Option<super::Island>,
-        /// The last number that it has drawn.
+        /// The last number that the island allocated.
         #[prost(uint64, tag = "2")]
         pub drawn: u64,
-        /// From 0 on.
+        /// The 0-based chunk number.
         #[prost(uint32, tag = "3")]
         pub part: u32,
-        /// Nothing comes after it.
+        /// Whether this is the final chunk.
         #[prost(bool, tag = "4")]
         pub last: bool,
         /// Encoded IslandItem messages, at most 8 KiB, or a single one. None in the audit trail.
         #[prost(bytes = "bytes", repeated, tag = "5")]
         pub items: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
     }
-    /// Customers are to be forgotten: each node takes what is recorded of them out of its records. Whoever of them waits to be
-    /// called back is not called. Since version 3 of the rules.
+    /// Erases customers: each node removes their data from its records, and their pending callbacks
+    /// are cancelled. Requires feature level 3.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Erase {
         /// The key of these hashes, 16 bytes: the cluster's, or the first one. In the audit trail it is 0.
         #[prost(bytes = "bytes", tag = "1")]
         pub key: ::prost::bytes::Bytes,
-        /// Whom: the first 16 bytes of the HMAC-SHA256 of what they are called. At most 1,000.
+        /// Up to 1,000 customers, each as the first 16 bytes of the HMAC-SHA256 of their identifier.
         #[prost(bytes = "bytes", repeated, tag = "2")]
         pub customers: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
         /// References of their recordings, at most 500.
         #[prost(string, repeated, tag = "3")]
         pub recordings: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-        /// Contacts of the only customer: those that are not over, and the latest others, whose recordings a front end may name
-        /// later. At most 100, and none in the audit trail.
+        /// When erasing one customer, their live and most recent contacts, for which an ingress may
+        /// still report recordings. At most 100; omitted from the audit log.
         #[prost(string, repeated, tag = "4")]
         pub contacts: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     }
-    /// The leader has worked out opening hours for longer. Since version 3 of the rules.
+    /// Extends a calendar's computed opening hours. Requires feature level 3.
     #[derive(Clone, PartialEq, ::prost::Message)]
     pub struct ExtendCalendar {
         /// The calendar.
@@ -1801,7 +1803,7 @@ pub mod cluster_command {
         #[prost(uint64, tag = "4")]
         pub covers_until_ms: u64,
     }
-    /// The leader has worked out reporting days for longer. Since version 3 of the rules.
+    /// Extends the computed reporting days. Requires feature level 3.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct ExtendDays {
         /// Revision of the settings.
@@ -1814,7 +1816,7 @@ pub mod cluster_command {
     /// The first command of a cluster.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Init {
-        /// The name people see, 1-200 bytes.
+        /// The display name, 1-200 bytes.
         #[prost(string, tag = "1")]
         pub cluster: ::prost::alloc::string::String,
         /// The first site.
@@ -1826,11 +1828,11 @@ pub mod cluster_command {
         /// Whether clients own log time: replays and tests.
         #[prost(bool, tag = "4")]
         pub replay: bool,
-        /// The version of the rules that it begins with. Absent: 1.
+        /// The initial feature level. Defaults to 1.
         #[prost(uint32, optional, tag = "5")]
         pub rules: ::core::option::Option<u32>,
     }
-    /// Nothing but time.
+    /// Advances log time only.
     #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Tick {}
     /// The first command of a leader's term.
@@ -1839,11 +1841,11 @@ pub mod cluster_command {
         /// The leader's node.
         #[prost(uint64, tag = "1")]
         pub leader: u64,
-        /// How long nobody could be heard.
+        /// The length of the period without a quorum.
         #[prost(uint64, tag = "2")]
         pub gap_ms: u64,
     }
-    /// Log time is wrong by more than slewing mends: jumps forward.
+    /// Steps log time forward when the error is too large to slew.
     #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct SetTime {
         /// The right log time.
@@ -1857,7 +1859,7 @@ pub mod cluster_command {
         #[prost(uint64, tag = "1")]
         pub to_ms: u64,
     }
-    /// Keep the state hash at this index; judge the hashes of the last one.
+    /// Records the state hash at this index, and compares the hashes of the previous checkpoint.
     #[derive(Clone, PartialEq, ::prost::Message)]
     pub struct Checkpoint {
         /// Log index of the checkpoint that the votes are about; 0 with no votes.
@@ -1867,57 +1869,57 @@ pub mod cluster_command {
         #[prost(message, repeated, tag = "2")]
         pub votes: ::prost::alloc::vec::Vec<super::CheckpointVote>,
     }
-    /// Every member runs a program that knows this version.
+    /// Raises the feature level once every member supports it.
     #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct RaiseVersion {
-        /// The version after the present one.
+        /// The next feature level.
         #[prost(uint32, tag = "1")]
         pub to: u32,
     }
-    /// An operator wants another node to lead. The leader writes it before it hands over, so that it is
-    /// in the audit trail; by itself it moves nothing.
+    /// Records an operator's leadership transfer in the audit log before it happens. The command
+    /// itself does not move leadership.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct TransferLeader {
         /// Who should lead; required.
         #[prost(message, optional, tag = "1")]
         pub to: ::core::option::Option<super::LeaderChoice>,
-        /// Why the leader stays, 1-200 bytes; the command is refused with these words. Absent: it hands
-        /// over once this is committed, unless such a node leads already.
+        /// The rejection message if the transfer is not possible, 1-200 bytes. If absent, leadership is
+        /// transferred after the commit, unless a matching node already leads.
         #[prost(string, optional, tag = "2")]
         pub stays: ::core::option::Option<::prost::alloc::string::String>,
     }
-    /// The cluster begins a new life with one node: its quorum is gone for good, or it was restored from a
-    /// backup. Written offline, as the first entry of that life.
+    /// Starts a new epoch with a single node, after permanent quorum loss or a restore. Written
+    /// offline as the epoch's first entry.
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Recovered {
-        /// Which life this is: a random number, not 0.
+        /// The new epoch: a random, non-zero number.
         #[prost(uint64, tag = "1")]
         pub epoch: u64,
-        /// The only node there is from here on: a member, or a new one, with the number 1,001 after the last
-        /// that was given.
+        /// The sole node: an existing member, or a new node whose id is 1,001 above the last one
+        /// assigned.
         #[prost(uint64, tag = "2")]
         pub node: u64,
         /// Its site; made if it is not there.
         #[prost(string, tag = "3")]
         pub site: ::prost::alloc::string::String,
-        /// Where others find it: host:port.
+        /// The node's advertised address, as host:port.
         #[prost(string, tag = "4")]
         pub address: ::prost::alloc::string::String,
-        /// Which life of its disk is meant: 16 bytes.
+        /// The disk's incarnation: 16 bytes.
         #[prost(bytes = "bytes", tag = "5")]
         pub incarnation: ::prost::bytes::Bytes,
-        /// The cluster has another authority from here on: what was listed of certificates counts no more.
+        /// Whether the CA is replaced, which invalidates all registered certificates.
         #[prost(bool, tag = "6")]
         pub new_authority: bool,
     }
-    /// Somebody takes a backup. The node that sends it writes this before it sends anything, so that it is
-    /// in the audit trail, and in the backup. Since version 2 of the rules.
+    /// Records a backup. The serving node writes this before sending any data, so that it appears in
+    /// both the audit log and the backup. Requires feature level 2.
     #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct BackUp {
         /// The node that sends it.
         #[prost(uint64, tag = "1")]
         pub node: u64,
-        /// The authority's key goes with it, sealed.
+        /// Whether the encrypted CA key is included.
         #[prost(bool, tag = "2")]
         pub with_authority: bool,
     }
@@ -1958,13 +1960,13 @@ pub mod cluster_command {
         Adopt(Adopt),
     }
 }
-/// A city that served its own callers while it was cut off from the majority.
+/// An island: a site that served its own callers while partitioned from the quorum.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Island {
-    /// Which one: a random number, not 0.
+    /// The island's epoch: a random, non-zero number.
     #[prost(uint64, tag = "1")]
     pub epoch: u64,
-    /// The city.
+    /// The site.
     #[prost(string, tag = "2")]
     pub site: ::prost::alloc::string::String,
     /// When it began.
@@ -1973,10 +1975,11 @@ pub struct Island {
     /// Index of the last entry that it has of the log of the cluster.
     #[prost(uint64, tag = "4")]
     pub index: u64,
-    /// The last number that the cluster had drawn there.
+    /// The last number that the cluster had allocated at that index.
     #[prost(uint64, tag = "5")]
     pub after: u64,
-    /// Front ends that have come to it so far. The calls of others may be on another island of the city.
+    /// Ingresses that have attached to this island. Other ingresses' calls may be on another island at
+    /// the site.
     #[prost(string, repeated, tag = "6")]
     pub front_ends: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
@@ -7707,7 +7710,7 @@ pub mod backup_item {
         /// The next bytes of that file.
         #[prost(bytes, tag = "4")]
         Records(::prost::bytes::Bytes),
-        /// The key of the cluster's authority, at most once.
+        /// The encrypted CA key, at most once.
         #[prost(message, tag = "5")]
         Authority(super::SealedAuthority),
         /// Last, once.
@@ -7715,7 +7718,7 @@ pub mod backup_item {
         End(super::BackupEnd),
     }
 }
-/// What a backup is of.
+/// A backup's metadata.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct BackupHead {
     /// The cluster: 16 bytes.
@@ -7743,7 +7746,7 @@ pub struct BackupHead {
     #[prost(uint64, tag = "8")]
     pub record_bytes: u64,
 }
-/// A file of records as it is in a node's data folder.
+/// A record file, as stored in a node's data directory.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct BackupSegment {
     /// The first entry of the log that it covers.
@@ -7753,9 +7756,9 @@ pub struct BackupSegment {
     #[prost(uint64, tag = "2")]
     pub to: u64,
 }
-/// The cluster's authority with its key, sealed by a passphrase: AES-256-GCM under a key that
-/// PBKDF2-HMAC-SHA256 makes of it. Authenticated with it: the cluster's 16 bytes, the iterations (4 bytes,
-/// big-endian), the salt.
+/// The CA certificate and key, encrypted with AES-256-GCM under a key derived from a passphrase by
+/// PBKDF2-HMAC-SHA256. The associated data is the cluster id (16 bytes), the iterations (4 bytes,
+/// big-endian) and the salt.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct SealedAuthority {
     /// Iterations of PBKDF2.
