@@ -354,7 +354,7 @@ fn transferring_phone_is_left_to_hang_up() {
     story.happens(Happened::Transferred(Transferred::default()));
     let wants = story.wants();
     assert_eq!(wants[..2], ["DELETE qc-talk-pbx1-1.0-2", "POST moh"]);
-    assert!(wants.contains(&"tellpassedon(\"qc-7\")".to_owned()), "{wants:?}");
+    assert!(wants.contains(&"notifytransferred(\"qc-7\")".to_owned()), "{wants:?}");
     assert!(!wants.contains(&"DELETE qc-7".to_owned()), "{wants:?}");
 }
 

@@ -129,7 +129,7 @@ fn customer_reached_during_outage_is_not_called_again() {
     let outcome = stored::Outcome::Withdrawn.into();
     let closed = stored::ContactRecord { outcome, ..Default::default() };
     story.happens(Happened::Closed(closed));
-    assert_eq!(story.wants(), ["talkson"]);
+    assert_eq!(story.wants(), ["reportphoneinuse"]);
     story.call.gone("qc-7-customer", 16);
     assert_eq!(story.wants().last().map(String::as_str), Some("tell hang-up"));
     let hang_up = stored::contact_command::HangUp { contact: CALLER.into() };

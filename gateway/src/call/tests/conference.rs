@@ -72,7 +72,7 @@ fn conference_continues_while_agent_exit_is_unconfirmed() {
     }
     // The cluster has given up on the contact.
     story.call.judge(Verdict::Closed);
-    assert_eq!(story.wants(), ["talkson"]);
+    assert_eq!(story.wants(), ["reportphoneinuse"]);
     assert!(story.call.is_other_call("qc-8") && !story.call.is_other_call("qc-7"));
     // The colleague hangs up, too.
     story.call.gone("qc-8", 16);

@@ -25,7 +25,11 @@ fn conversation_survives_cluster_giving_up_contact() {
     for _ in 0..2 {
         story.happens(closed(stored::Outcome::Orphaned));
     }
-    assert_eq!(story.wants(), ["talkson"], "the cluster is told once, before it offers anything");
+    assert_eq!(
+        story.wants(),
+        ["reportphoneinuse"],
+        "the cluster is told once, before it offers anything"
+    );
     assert!(story.call.is_other_call("qc-7") && story.call.is_with("anna", "201"));
     hangs_up(&mut story, Verdict::Closed);
     assert!(!story.call.is_other_call("qc-7") && !story.call.is_with("anna", "201"));
@@ -40,7 +44,7 @@ fn talking_customer_is_not_enqueued_again() {
     for verdict in [Verdict::Closed, Verdict::Unknown] {
         let mut story = Story::talking();
         story.call.judge(verdict);
-        assert_eq!(story.wants(), ["talkson"]);
+        assert_eq!(story.wants(), ["reportphoneinuse"]);
         hangs_up(&mut story, verdict);
     }
     // Waiting customers are enqueued again.

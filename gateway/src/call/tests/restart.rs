@@ -54,7 +54,7 @@ fn caller_is_recovered_if_agent_hung_up_during_restart() {
     assert_eq!(story.wants(), ["DELETE qc-talk-pbx1-1.0-2", "POST moh", "wake announce"]);
     story.call.judge(Verdict::WithAgent(acd::ids::OfferToken(7)));
     // Unless it knows of the conversation, the cluster would look for another agent.
-    assert_eq!(story.wants(), ["tell bridged", "lookupalone(7)"]);
+    assert_eq!(story.wants(), ["tell bridged", "lookupagentlesshandling(7)"]);
     story.call.on_agentless_customer(7, None);
     assert_eq!(story.wants(), ["wake unheard"]);
     story.call.on_timer(Alarm::Unheard(7));
@@ -96,7 +96,7 @@ fn held_caller_is_requeued_if_agent_left_during_restart() {
 #[test]
 fn conversation_ended_during_restart_is_not_requeued() {
     let (id, customer) = line(CALLER, "Up", "quorumcall,call,support", CALLER);
-    for (talked, last) in [(true, "forget"), (false, "enteranew")] {
+    for (talked, last) in [(true, "forget"), (false, "reenqueue")] {
         let there = Inventory {
             channels: BTreeMap::from([(id.clone(), customer.clone())]),
             bridges: talked.then(|| bridge("qc-talk-pbx1-1.0-2", &[CALLER])).into_iter().collect(),
@@ -119,7 +119,7 @@ fn unanswered_caller_hears_music_when_enqueued_after_restart() {
     story.call.judge(Verdict::Closed);
     let wants = story.wants();
     assert_eq!(wants[0], "POST answer");
-    assert!(wants[1].starts_with("enteranew"), "{wants:?}");
+    assert!(wants[1].starts_with("reenqueue"), "{wants:?}");
 }
 
 #[test]
@@ -143,7 +143,7 @@ fn pending_alone_lookup_keeps_music_and_next_offer() {
     story.wants();
     // The enqueue response was lost with a stream, so the verdict arrives before the events.
     story.call.judge(Verdict::WithAgent(acd::ids::OfferToken(7)));
-    assert_eq!(story.wants(), ["POST moh", "wake announce", "lookupalone(7)"]);
+    assert_eq!(story.wants(), ["POST moh", "wake announce", "lookupagentlesshandling(7)"]);
     story.ring(7, "anna", true);
     story.happens(Happened::OfferEnded(OfferEnded { token: 7, ..OfferEnded::default() }));
     story.ring(8, "borys", true);
