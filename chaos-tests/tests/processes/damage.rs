@@ -255,14 +255,33 @@ async fn missing_segment_is_fetched_from_peer() {
     let folder = cluster.data(1).join("records");
     let segments = files(&folder, ".seg");
     assert!(segments.len() >= 3, "{segments:?}");
-    let before = fs::read(&segments[1]).expect("a segment");
+    let range = segment_range(&segments[1]);
+    let read = |data: PathBuf| {
+        let index = Box::new(node::storage::records::MemoryIndex::default());
+        let store = node::storage::RecordStore::open(Arc::new(RealDisk::new(&data)), index);
+        store.expect("records").records(range.clone()).expect("they can be read")
+    };
+    let before = read(cluster.data(1));
     fs::rename(&segments[1], folder.join("aside")).expect("it can be moved");
     cluster.start(1);
     let deadline = Instant::now() + PATIENCE;
-    while !segments[1].exists() {
+    // Nodes cut segments at different entries, so the range may come back as several files.
+    let is_covered = || {
+        let present: Vec<_> =
+            files(&folder, ".seg").iter().map(|file| segment_range(file)).collect();
+        range.clone().all(|index| present.iter().any(|segment| segment.contains(&index)))
+    };
+    while !is_covered() {
         assert!(Instant::now() < deadline, "{}", cluster.log(1));
         tokio::time::sleep(LOOK_EVERY).await;
     }
     cluster.stop(1);
-    assert_eq!(fs::read(&segments[1]).expect("a segment"), before);
+    assert_eq!(read(cluster.data(1)), before);
+}
+
+/// Returns the log indexes that a segment covers, from its file name `FROM-TO.seg`.
+fn segment_range(segment: &Path) -> std::ops::RangeInclusive<u64> {
+    let name = segment.file_stem().and_then(|name| name.to_str()).expect("a name");
+    let (from, to) = name.split_once('-').expect("a range");
+    from.parse().expect("an index")..=to.parse().expect("an index")
 }
