@@ -68,7 +68,7 @@ groups:
           description: >-
             All nodes are down, or the monitoring cannot reach them. Ask the cluster from another
             machine: quorumcall cluster status. If it answers, repair the monitoring.
-          runbook: docs/operations.md#no-node-answers
+          runbook: docs/operations.md#all-nodes-unreachable
 
       - alert: QuorumcallQuorumAtRisk
         expr: >-
@@ -97,7 +97,7 @@ groups:
           description: >-
             Each change stops the centre for a moment. The cause is a busy processor, a broken line,
             round trips longer than the profile allows, or slow disks of most voters.
-          runbook: docs/operations.md#the-leader-keeps-changing
+          runbook: docs/operations.md#frequent-leader-changes
 
       - alert: QuorumcallCommandsSlow
         expr: >-
@@ -110,7 +110,7 @@ groups:
           description: >-
             One command in a hundred takes that long or longer, so desktops and front ends hang.
             Check the leader's disk, the round trips between the cities, and the load.
-          runbook: docs/operations.md#commands-are-slow-or-turned-away
+          runbook: docs/operations.md#slow-or-rejected-commands
 
       - alert: QuorumcallCommandsTurnedAway
         expr: >-
@@ -122,7 +122,7 @@ groups:
           description: >-
             New callers are refused, or clients do not learn the outcome of their commands. A node
             is overloaded, or cannot find the leader.
-          runbook: docs/operations.md#commands-are-slow-or-turned-away
+          runbook: docs/operations.md#slow-or-rejected-commands
 
   - name: quorumcall-cities
     rules:
@@ -139,7 +139,7 @@ groups:
             No node there answers. The other cities continue: callers of the lost city keep their
             places and are offered to agents elsewhere, and its agents should log in at another
             city. Find out whether the city is down or only its line.
-          runbook: docs/operations.md#a-city-is-lost
+          runbook: docs/operations.md#site-lost
 
       - alert: QuorumcallSiteSuspect
         expr: >-
@@ -152,7 +152,7 @@ groups:
           description: >-
             Its nodes answer too late, and it gets no new offers. A city normally becomes lost or
             active within seconds. If it does neither, its line keeps failing and returning.
-          runbook: docs/operations.md#a-city-is-lost
+          runbook: docs/operations.md#site-lost
 
       - alert: QuorumcallSiteWaitsToReturn
         expr: >-
@@ -165,7 +165,7 @@ groups:
           description: >-
             It answers and has caught up. Its return_after is very long, or an operator has to
             return it. Its agents get no contacts until then.
-          runbook: docs/operations.md#return-a-city
+          runbook: docs/operations.md#site-awaiting-return
 
       - alert: QuorumcallSiteDrained
         expr: >-
@@ -176,7 +176,7 @@ groups:
         annotations:
           summary: "City {{ $labels.site }} has been drained for half a day"
           description: "Return it if the work there is over."
-          runbook: docs/operations.md#return-a-city
+          runbook: docs/operations.md#site-awaiting-return
 
   - name: quorumcall-nodes
     rules:
@@ -196,7 +196,7 @@ groups:
             restart, and you must not force it to: its last lines in the journal say what to do (a
             state that differs from the majority's, a damaged log, a full or broken disk, a removed
             node).
-          runbook: docs/operations.md#a-node-is-down
+          runbook: docs/operations.md#node-down
 
       - alert: QuorumcallPeerDown
         expr: >-
@@ -208,7 +208,7 @@ groups:
           summary: "Node {{ $labels.peer }} of {{ $labels.job }} answers no other node"
           description: >-
             It is down, or cut off from all other nodes, even if the monitoring can reach it.
-          runbook: docs/operations.md#a-node-is-down
+          runbook: docs/operations.md#node-down
 
       - alert: QuorumcallLineBroken
         expr: >-
@@ -221,7 +221,7 @@ groups:
           description: >-
             One way between two nodes is broken: check firewalls, routes and names. It matters when
             the leader is lost.
-          runbook: docs/operations.md#a-node-is-down
+          runbook: docs/operations.md#node-down
 
       - alert: QuorumcallNodeHearsNobody
         expr: quorumcall_raft_heard_seconds > 10
@@ -232,7 +232,7 @@ groups:
           description: >-
             It serves old data, marked as such. There is no leader, its line to the other nodes
             is cut, or its disk does not answer.
-          runbook: docs/operations.md#a-node-falls-behind
+          runbook: docs/operations.md#replication-lag
 
       - alert: QuorumcallNodeBehind
         expr: quorumcall_raft_lag_entries > 1000
@@ -243,7 +243,7 @@ groups:
           description: >-
             Its disk or its processor is too slow. Its boards are out of date, and as a voter it
             does not help if the leader is lost.
-          runbook: docs/operations.md#a-node-falls-behind
+          runbook: docs/operations.md#replication-lag
 
       - alert: QuorumcallNodeStartsAgainAndAgain
         expr: changes(process_start_time_seconds{job=~"quorumcall.*"}[30m]) > 3
@@ -253,7 +253,7 @@ groups:
           description: >-
             The program has a fault, the memory is too small, or something that the node needs keeps
             failing. The journal has the reason before each start.
-          runbook: docs/operations.md#a-node-is-down
+          runbook: docs/operations.md#node-down
 
       - alert: QuorumcallClockWrong
         expr: abs(quorumcall_clock_error_seconds) > 0.25
@@ -264,7 +264,7 @@ groups:
           description: >-
             Beyond half a second the node does not lead. Look at its time service: chronyc
             tracking. Never set the clock by hand in one big step on the leader.
-          runbook: docs/operations.md#a-clock-is-wrong
+          runbook: docs/operations.md#clock-skew
 
       - alert: QuorumcallCertificateEndsIn7Days
         expr: quorumcall_certificate_expiry_timestamp_seconds - time() < 7 * 86400
@@ -275,7 +275,7 @@ groups:
             The other nodes refuse this one then. It should have renewed its certificate long ago:
             look for errors about renewal in its log, and check that a voter has the authority's
             key.
-          runbook: docs/operations.md#a-certificate-ends
+          runbook: docs/operations.md#node-certificate-expiring
 
       # Certificates of 90 days are renewed when 30 days are left. They get one more day.
       - alert: QuorumcallCertificateEndsIn30Days
@@ -285,7 +285,7 @@ groups:
         annotations:
           summary: "The certificate of {{ $labels.instance }} was not renewed"
           description: "It ends in {{ $value | humanizeDuration }}. The other nodes refuse this one then."
-          runbook: docs/operations.md#a-certificate-ends
+          runbook: docs/operations.md#node-certificate-expiring
 
       # Each node reports the backups that it sent. The range keeps the value of a node that is down.
       - alert: QuorumcallBackupTooOld
@@ -297,7 +297,7 @@ groups:
           summary: "{{ $labels.job }} has no backup from the last 26 hours"
           description: >-
             No node has sent a complete backup. Check the backup job: journalctl -u quorumcall-backup.
-          runbook: docs/operations.md#the-last-backup-is-too-old
+          runbook: docs/operations.md#backup-overdue
 
       # Every node exports the same credentials; `max` ignores a node that has not applied a renewal yet.
       - alert: QuorumcallCredentialExpiresIn7Days
@@ -309,7 +309,7 @@ groups:
         annotations:
           summary: "The {{ $labels.kind }} of {{ $labels.principal }} expires within 7 days, or has expired"
           description: "Its holder cannot connect afterwards. Replace it, and revoke the old one."
-          runbook: docs/operations.md#a-credential-expires
+          runbook: docs/operations.md#credential-expiring
 
       - alert: QuorumcallCredentialExpiresIn25Days
         expr: max by (job, kind, principal) (quorumcall_credential_expiry_timestamp_seconds) - time() < 25 * 86400
@@ -318,7 +318,7 @@ groups:
         annotations:
           summary: "The {{ $labels.kind }} of {{ $labels.principal }} expires within 25 days, or has expired"
           description: "Replace it, and revoke the old one. `quorumcall alarm list` shows the date and the command."
-          runbook: docs/operations.md#a-credential-expires
+          runbook: docs/operations.md#credential-expiring
 
       - alert: QuorumcallFilesRunOut
         expr: process_open_fds{job=~"quorumcall.*"} / process_max_fds > 0.8
@@ -329,7 +329,7 @@ groups:
           description: >-
             It refuses connections beyond the limit. Raise LimitNOFILE of the service, and find out
             who opens so many (quorumcall_rpc_connections).
-          runbook: docs/operations.md#connections-are-refused
+          runbook: docs/operations.md#rejected-connections
 
       - alert: QuorumcallStrangersKnock
         expr: >-
@@ -341,7 +341,7 @@ groups:
           description: >-
             full: more connections than a node accepts. handshake: an expired certificate, a wrong
             clock, or a port scan. stranger: an identity of another cluster.
-          runbook: docs/operations.md#connections-are-refused
+          runbook: docs/operations.md#rejected-connections
 
       - alert: QuorumcallClientsForbidden
         expr: >-
@@ -354,7 +354,7 @@ groups:
           description: >-
             The caller lacks a role, was revoked, or is an intruder. The audit trail and the logs of
             the nodes have the name.
-          runbook: docs/operations.md#connections-are-refused
+          runbook: docs/operations.md#rejected-connections
 
   - name: quorumcall-disks
     rules:
@@ -370,7 +370,7 @@ groups:
             Commands wait for the disks of a majority. If most other voters need more than 0.25 s with
             the profile city, the leader loses leadership. Find out what else uses the disk: a backup,
             another virtual machine, a RAID that rebuilds. If this node leads, move leadership.
-          runbook: docs/operations.md#a-disk-is-slow
+          runbook: docs/operations.md#slow-disk
 
       - alert: QuorumcallDiskFull
         expr: quorumcall_data_free_bytes < 5e9
@@ -381,7 +381,7 @@ groups:
           description: >-
             A node that cannot write stops, and does not restart. Make room: what else is on that
             file system? Never delete anything in log or snapshots of the data folder.
-          runbook: docs/operations.md#a-disk-fills
+          runbook: docs/operations.md#disk-full
 
       - alert: QuorumcallDiskFills
         expr: >-
@@ -393,7 +393,7 @@ groups:
           summary: "The disk of {{ $labels.instance }} will be full in three days"
           description: >-
             Mostly records of closed contacts grow: set keep in centre.toml, or use a larger disk.
-          runbook: docs/operations.md#a-disk-fills
+          runbook: docs/operations.md#disk-full
 
       # After 64 MiB of log a node takes a snapshot and cuts the log. This log has grown by twice as much
       # without one, in an hour or in a day. If you raise snapshot_after_bytes, raise this, too.
@@ -411,7 +411,7 @@ groups:
           description: >-
             The node takes no snapshots. Its disk fills, and its next start takes longer. Its log
             has the reason.
-          runbook: docs/operations.md#the-log-is-not-cut
+          runbook: docs/operations.md#log-not-compacted
 
       - alert: QuorumcallRecordsDamagedOrMissing
         # A node that joined or was away may need hours to fetch them.
@@ -426,7 +426,7 @@ groups:
           description: >-
             Reports and the audit trail need them, routing does not. The node gets no missing
             records from other nodes, or has a damaged file that you must move away first.
-          runbook: docs/operations.md#records-are-damaged
+          runbook: docs/operations.md#damaged-records
 
   - name: quorumcall-queues
     rules:
@@ -441,7 +441,7 @@ groups:
           description: >-
             No agent who may take them is ready, or will be when a call is over. Get agents ready, or
             move some to this queue.
-          runbook: docs/operations.md#nobody-serves-a-queue
+          runbook: docs/operations.md#unstaffed-queue
 
       # Mail waits for hours, and overnight: queues named mail or mail-… are left out.
       - alert: QuorumcallOldestWaits
@@ -456,7 +456,7 @@ groups:
           description: >-
             quorumcall contact list --queue {{ $labels.queue }} shows who waits, and quorumcall
             contact explain why.
-          runbook: docs/operations.md#callers-wait-too-long
+          runbook: docs/operations.md#long-waits
 
       # Contacts whose waiting ended in the last half hour. When a reporting day begins, the counts restart
       # and the differences are negative: the alert is off then.
@@ -476,7 +476,7 @@ groups:
           description: >-
             In the last half hour, fewer than 60 % were answered within the service target; 80 % is
             usual. There are too few agents, or they are in the wrong queues.
-          runbook: docs/operations.md#callers-wait-too-long
+          runbook: docs/operations.md#long-waits
 
       - alert: QuorumcallFrontEndGone
         expr: >-
@@ -490,7 +490,7 @@ groups:
             Their SIP edge, PBX adapter or chat server has no connection to any node. Start it.
             Calls and chats keep their places only for some minutes (stranded_for), and no customer
             is called back meanwhile.
-          runbook: docs/operations.md#a-front-end-is-gone
+          runbook: docs/operations.md#ingress-disconnected
 
       - alert: QuorumcallRingsInVain
         expr: >-
@@ -507,4 +507,4 @@ groups:
           summary: "Many agents of {{ $labels.queue }} do not answer offers"
           description: >-
             They have left without logging out, or their desktops do not show offers.
-          runbook: docs/operations.md#callers-wait-too-long
+          runbook: docs/operations.md#long-waits
