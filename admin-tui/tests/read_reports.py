@@ -1,4 +1,4 @@
-"""Reads reports with openpyxl and DuckDB, as people do who get them, and prints the rows of each as JSON: read_reports.py FILE…"""
+"""Reads reports with openpyxl and DuckDB, and prints each one's rows as JSON: read_reports.py FILE…"""
 
 import json
 import sys
@@ -16,7 +16,7 @@ def workbook(file):
 
 def table(source):
     found = duckdb.sql(f"FROM {source}")
-    # Instants as the time of the centre, as in the other files.
+    # Converts instants to the centre's time zone, to match the other formats.
     columns = [
         f'"{name}"::TIMESTAMP' if str(kind) == "TIMESTAMP WITH TIME ZONE" else f'"{name}"'
         for name, kind in zip(found.columns, found.types)

@@ -1,5 +1,5 @@
-# Sums a profile by part of the program. Reads
-# `perf report --no-children --sort=symbol --stdio`, of which each line is a share and a symbol.
+# Sums a CPU profile by component. Input: `perf report --no-children --sort=symbol --stdio`, with a percentage and a
+# symbol per line.
 /^ *[0-9.]+%/ {
     share = $1 + 0
     part = "other"

@@ -1,5 +1,5 @@
-# Shares of the processors' time by kind of thread, for `quorumcall bench --program …/quorumcall-node`. Reads
-# `perf script -F comm,pid,tid`, of which each line is a sample.
+# Sums CPU time by thread type, for `quorumcall bench --program …/quorumcall-node`. Input: `perf script -F
+# comm,pid,tid`, with one sample per line.
 { split($NF, id, "/"); total++ }
 id[1] == 0 { share["idle"]++; next }
 id[1] == id[2] { name[id[1]] = $1 }
