@@ -29,6 +29,7 @@ mod bundle;
 mod choice;
 mod date;
 pub mod durations;
+mod idn;
 pub mod numbers;
 mod received;
 mod refusal;

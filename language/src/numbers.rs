@@ -8,12 +8,13 @@ use std::net::Ipv4Addr;
 
 use acd::board::Board;
 use acd::config::{NumberPlan, NumberSource};
-use acd::naming::{canonical, is_withheld, plain, without_fillers};
+use acd::naming::{is_withheld, plain, without_fillers};
 use acd::rejection::Rejection;
 use phonenumber::metadata::DATABASE;
 use phonenumber::{Metadata, Mode, PhoneNumber};
 
 use crate::fold;
+use crate::idn::{with_ascii_domain, with_unicode_domain};
 
 /// Digits of a number with its country code (ITU-T E.164, 6.1). Shorter ones are extensions and service numbers.
 const FULL_DIGITS: std::ops::RangeInclusive<usize> = 8..=15;
@@ -40,6 +41,12 @@ pub fn check_plan(plan: NumberPlan) -> Result<NumberPlan, Rejection> {
         return Err(Rejection::InvalidConfig { what });
     }
     Ok(plan)
+}
+
+/// Whether a country has this calling code. Settings with any other code, such as `38` for `380`, are valid but get a warning:
+/// their numbers are completed by the prefixes alone.
+pub fn is_country_code(code: &str) -> bool {
+    region(&NumberPlan::new(code)).is_some()
 }
 
 /// Loads libphonenumber's data now, so that the first call does not wait for it.
@@ -125,25 +132,31 @@ fn complete_in_centre(board: &Board, written: &str) -> Option<String> {
     })
 }
 
-/// Returns the name under which a customer is recorded today: the number in E.164, or else the [canonical] form.
+/// Returns the name under which a customer is recorded today: the number in E.164, or else the
+/// [canonical](acd::naming::canonical) form, with the domain of an address in Unicode.
 pub fn primary_name(board: &Board, customer: &str) -> String {
     let (general, sites) = board.number_plans();
     let mut plans = general.into_iter().chain(sites.iter().copied());
     // Digits that may be an id are not completed, unless level 4 stored that number as these digits.
     let is_number = cannot_be_id(customer) || plans.all(|plan| plan.in_full(customer).is_none());
     let full = is_number.then(|| complete_in_centre(board, customer)).flatten();
-    full.unwrap_or_else(|| canonical(customer).into_owned())
+    full.unwrap_or_else(|| with_unicode_domain(customer))
 }
 
-/// Returns every name under which records may have the customer who is looked up as `customer`, each in its [canonical] form.
+/// Returns every name under which records may have the customer who is looked up as `customer`, each in its
+/// [canonical](acd::naming::canonical) form.
 ///
-/// That includes the wrong numbers that feature level 4 made of the same digits.
+/// That includes both forms of an internationalised domain, and the wrong numbers that feature level 4 made of the same digits.
 pub fn recorded_names(board: &Board, customer: &str) -> Vec<String> {
     let mut names = board.names_of(customer);
     let (general, sites) = board.number_plans();
     let plans = || general.into_iter().chain(sites.iter().copied());
     let resolve = |written: &str| complete_in_centre(board, written);
     let full = primary_name(board, customer);
+    if full.contains('@') {
+        add_missing(&mut names, [with_ascii_domain(&full), full]);
+        return names;
+    }
     if plans().next().is_none() || !full.strip_prefix('+').is_some_and(is_digits) {
         return names;
     }
@@ -163,12 +176,16 @@ pub fn recorded_names(board: &Board, customer: &str) -> Vec<String> {
             }
         }
     }
+    add_missing(&mut names, more);
+    names
+}
+
+fn add_missing(names: &mut Vec<String>, more: impl IntoIterator<Item = String>) {
     for name in more {
         if !names.contains(&name) {
             names.push(name);
         }
     }
-    names
 }
 
 /// The digits that may be dialled for a number in E.164 under a plan.

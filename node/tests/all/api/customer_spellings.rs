@@ -79,3 +79,17 @@ async fn numbers_are_completed_by_the_node_and_erased_with_their_old_spelling() 
     erase(&centre, MUNICH).await;
     assert_eq!(recorded(&centre, None).await, ["+493012345678"]);
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_address_is_found_and_erased_with_its_domain_in_unicode_or_punycode() {
+    let centre = Centre::open("").await;
+    let spellings = ["Anna@Bücher.example", "anna@xn--bcher-kva.example"];
+    for (round, asked) in spellings.into_iter().enumerate() {
+        for (n, address) in spellings.into_iter().enumerate() {
+            call_from(&centre, &format!("c-{round}-{n}"), address).await;
+        }
+        assert_eq!(recorded(&centre, Some(asked)).await, spellings, "{asked}");
+        erase(&centre, asked).await;
+        assert_eq!(recorded(&centre, None).await, [""; 0], "{asked}");
+    }
+}
