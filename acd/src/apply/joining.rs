@@ -48,7 +48,10 @@ impl Centre {
         ttl: Millis,
     ) -> Outcome {
         let site = self.sites.get(self.find_node(node)?).id().clone();
-        let role = self.nodes[&node].role;
+        let Node { role, leaving, .. } = self.nodes[&node];
+        if leaving && self.successor_of(node).is_some() {
+            return Err(Rejection::NodeLeaving { node });
+        }
         self.issue_token(hash, site, role, ttl, Some(node))
     }
 
@@ -150,7 +153,21 @@ impl Centre {
             token.end = Some(TokenEnd::Used { node, key, incarnation, at: joined });
         }
         self.events.push(Event::TokenEnded { token: id });
+        if let Some(old) = self.replaced_by_token(id) {
+            self.revoke_replacement_tokens(old);
+        }
         Ok(Reply::NodeAdded { node })
+    }
+
+    /// Revokes the open replacement tokens for `node`, so that only one machine takes its place.
+    fn revoke_replacement_tokens(&mut self, node: NodeId) {
+        let at = self.clocks.now;
+        for IssuedToken { token, replaces } in self.tokens.values_mut() {
+            if *replaces == Some(node) && token.is_open(at) {
+                token.end = Some(TokenEnd::Revoked { at });
+                self.events.push(Event::TokenEnded { token: token.id });
+            }
+        }
     }
 
     /// Returns the node at `address`, unless it is leaving.

@@ -127,6 +127,24 @@ fn replacement_takes_over_site_role_and_address() {
 }
 
 #[test]
+fn node_is_replaced_only_once() {
+    let mut s = Scene::new();
+    for (hash, node) in [(1, 3), (2, 3), (3, 2)] {
+        s.must("olena", replace(hash, node));
+    }
+    s.must("olena", issue(4, "lviv", NodeRole::Voter));
+    s.must("node-1", redeem(2, 5, "a:1"));
+    assert_eq!(s.refused("node-1", redeem(1, 6, "b:1")), Rejection::TokenRevoked);
+    assert_eq!(s.refused("olena", replace(5, 3)), Rejection::NodeLeaving { node: NodeId(3) });
+    s.must("node-1", SiteCommand::RemoveNode { node: NodeId(3) });
+    assert_eq!(s.refused("node-1", redeem(1, 6, "b:1")), Rejection::TokenRevoked);
+
+    // Other tokens stay open.
+    s.must("node-1", redeem(3, 7, "c:1"));
+    s.must("node-1", redeem(4, 8, "d:1"));
+}
+
+#[test]
 fn replacement_cannot_take_another_members_address() {
     let mut s = Scene::new();
     assert_eq!(s.refused("olena", replace(1, 9)).code(), "unknown");

@@ -107,7 +107,15 @@ impl Model {
     }
 
     pub fn issue_replacement_token(&mut self, hash: u128, node: NodeId, ttl: Millis) -> Outcome {
-        let Node { site, role, .. } = self.find_node(node)?.clone();
+        let Node { site, role, leaving, .. } = self.find_node(node)?.clone();
+        for token in self.tokens.iter().filter(|t| self.replacements.get(&t.id.0) == Some(&node)) {
+            if let Some(TokenEnd::Used { node: successor, .. }) = token.end
+                && leaving
+                && self.nodes.get(&successor).is_some_and(|successor| !successor.leaving)
+            {
+                return Err(Rejection::NodeLeaving { node });
+            }
+        }
         let reply = self.issue_token(hash, site, role, ttl)?;
         self.replacements.insert(self.tokens.last().expect("just issued").id.0, node);
         Ok(reply)
@@ -175,6 +183,13 @@ impl Model {
         let node = self.new_node(&token.site, role, Some(home));
         self.tokens[at].end = Some(TokenEnd::Used { node, key, incarnation, at: joined });
         self.events.push(Event::TokenEnded { token: token.id });
+        for other in self.tokens.clone() {
+            let is_rival =
+                replaced.is_some() && self.replacements.get(&other.id.0) == replaced.as_ref();
+            if is_rival && other.expires > joined && other.end.is_none() {
+                self.revoke_token(other.id)?;
+            }
+        }
         Ok(Reply::NodeAdded { node })
     }
 
