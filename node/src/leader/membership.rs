@@ -50,6 +50,8 @@ struct Memory {
     leader: LeaderId,
     /// Members that were nearly caught up at the last check.
     close: BTreeSet<NodeId>,
+    /// Members that this leader added and that have never responded. They have no copy of the state, and so no island.
+    never_started: BTreeSet<NodeId>,
     /// The last failed step, its retry time and the current backoff.
     failed: Option<(Step, Duration, Duration)>,
 }
@@ -61,6 +63,8 @@ struct Membership {
     members: BTreeMap<NodeId, Member>,
     /// Each member's lag, in entries.
     lags: BTreeMap<NodeId, u64>,
+    /// Members that have acknowledged an entry to this leader.
+    replicated: BTreeSet<NodeId>,
 }
 
 impl<RT: AsyncRuntime> LeaderTasks<RT> {
@@ -89,8 +93,13 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             else {
                 continue;
             };
-            sight.with_island = self.with_island(&detector, &sight, &membership.members).await;
             let Some(memory) = &mut memory else { continue };
+            memory.never_started.retain(|node| {
+                !membership.replicated.contains(node)
+                    && self.neighbours.merge_status(*node).is_none()
+            });
+            sight.with_island = self.with_island(&detector, &sight, &membership.members).await;
+            sight.with_island.retain(|node| !memory.never_started.contains(node));
             let last = match &memory.failed {
                 Some((Step::Move(node, _), ..)) => Some(*node),
                 _ => None,
@@ -106,6 +115,9 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                 Some((failed, _, pause)) if is_again(failed) => ((2 * *pause).min(longest), false),
                 _ => (AGAIN_AFTER, true),
             };
+            if let Step::Add(node, _) = &step {
+                memory.never_started.insert(*node);
+            }
             memory.failed = match self.execute_step(&step, answers.leader, &membership).await {
                 Ok(()) => {
                     tracing::info!(?step, "the membership has changed");
@@ -140,7 +152,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         let view = self.state.view();
         let applied = view.applied()?;
         let Some(before) = memory.as_mut().filter(|memory| memory.leader == leader) else {
-            *memory = Some(Memory { leader, close, failed: None });
+            *memory = Some(Memory { leader, close, never_started: BTreeSet::new(), failed: None });
             return None;
         };
         if *applied.committed_leader_id() != leader {
@@ -302,6 +314,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             log_id: *stored.log_id(),
             configs: stored.membership().get_joint_config().clone(),
             members: stored.membership().nodes().map(|(n, m)| (*n, m.clone())).collect(),
+            replicated: matched.clone().filter_map(|(node, id)| id.map(|_| *node)).collect(),
             lags: matched.map(|(node, matched)| (*node, lag(matched))).collect(),
         }
     }

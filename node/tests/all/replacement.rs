@@ -1,10 +1,15 @@
-//! Replacement of a lost machine, over real sockets and disks.
+//! Replacement and removal of a lost machine, over real sockets and disks.
 
-use acd::command::SiteCommand;
+use acd::command::{Put, SiteCommand};
+use acd::config::{SiteConfig, SiteOptions, WholeSite};
+use acd::event::SiteState;
 use acd::ids::NodeId;
 use acd::site::NodeRole;
+use acd::time::Millis;
 use node::joining::{JoinError, TokenKey};
 use node::seams::TcpAcceptor;
+use proto::api::v1::ListRecordsRequest;
+use proto::api::v1::reads_client::ReadsClient;
 
 use crate::common::joining::{
     HOUR, Joiner, Member, act, first, found, invite, secret, three, token, voters,
@@ -45,4 +50,28 @@ async fn replacement_takes_the_address_and_the_vote_ahead_of_a_spare() {
     for member in [lviv, spare, new] {
         member.daemon.stop().await;
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn removal_of_a_node_that_never_started_waits_for_no_island() {
+    let cluster = found(&["kyiv"]).await;
+    let config = SiteConfig::new(site("lviv"), label("Lviv"));
+    let options = SiteOptions { island: Some(Millis::seconds(10)), ..SiteOptions::default() };
+    cluster.reply(1, ADMIN, Put::new(WholeSite { config, options })).await;
+    let token = invite(&cluster, 1, "lviv", NodeRole::Learner).await;
+    let machine = Joiner::new(&cluster, "lviv").await;
+    let node = machine.ask(&token, &machine.begin(&token)).await.unwrap().node;
+    drop(machine);
+    let is_lost = || {
+        let view = cluster.node(1).state().view();
+        view.centre().site(&site("lviv")).unwrap().state == SiteState::Lost
+    };
+    until("Lviv is lost", is_lost).await;
+
+    act(&cluster, 1, SiteCommand::RetireNode { node, fewer: false, expected: None }).await;
+    until("the node is gone", || members(&cluster) == [1]).await;
+    let channel = cluster.channel(1, &cluster.identity(ADMIN));
+    let request = ListRecordsRequest { linearizable: true, ..Default::default() };
+    let found = ReadsClient::with_origin(channel, origin()).list_records(request).await;
+    assert!(!found.unwrap().into_inner().incomplete);
 }
