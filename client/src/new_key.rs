@@ -305,7 +305,7 @@ fn sync_parent_dir(path: &Path) -> io::Result<()> {
 
 /// Atomically writes a file that only its owner can read.
 pub(super) fn write_private(path: &Path, text: &str, replace: bool) -> Result<(), NewKeyError> {
-    let new = beside(path, "new");
+    let new = files::hidden_sibling(path, "quorumcall-new");
     let write = || {
         if replace {
             return files::Output::create_secret(path)?.commit_with(text.as_bytes());
@@ -329,4 +329,19 @@ pub(super) fn write_private(path: &Path, text: &str, replace: bool) -> Result<()
         io::ErrorKind::AlreadyExists => NewKeyError::Exists { path: path.to_owned() },
         _ => NewKeyError::File { path: path.to_owned(), error },
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn unrelated_new_file_is_kept() {
+        let directory = tempfile::tempdir().unwrap();
+        let [file, other] = ["identity", "identity.new"].map(|name| directory.path().join(name));
+        fs::write(&other, "another key").unwrap();
+        write_private(&file, "key", false).unwrap();
+        assert_eq!(fs::read_to_string(&file).unwrap(), "key");
+        assert_eq!(fs::read_to_string(&other).unwrap(), "another key");
+    }
 }

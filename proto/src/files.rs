@@ -8,6 +8,7 @@
 //! | symbolic link | followed | followed; the link stays |
 //! | regular file | as usual | replaced when the new content is complete; keeps its mode, owner and hard links |
 
+use std::ffi::OsString;
 use std::fs::{self, File, Metadata, OpenOptions, Permissions, TryLockError};
 use std::io::{self, ErrorKind, Seek, Write};
 use std::os::fd::AsFd;
@@ -15,11 +16,14 @@ use std::os::unix::fs::{FileTypeExt, MetadataExt, OpenOptionsExt, PermissionsExt
 use std::path::{Path, PathBuf};
 
 use ring::rand::{SystemRandom, generate};
+use xxhash_rust::xxh3::xxh3_128;
 
 /// Linux's limit on a chain of symbolic links.
 const LINKS_MAX: usize = 40;
 /// The mode of a file that only its owner can read and write.
 const PRIVATE_MODE: u32 = 0o600;
+/// The longest file name that [`hidden_sibling`] repeats. File systems allow names of 143 to 255 bytes.
+const REPEATED_NAME_BYTES_MAX: usize = 120;
 
 /// Whether the argument is `-`. A file of that name is `./-`.
 pub fn is_dash(path: &Path) -> bool {
@@ -50,6 +54,19 @@ pub fn is_stream(path: &Path) -> bool {
 /// Whether output to this argument would overwrite existing data.
 pub fn would_overwrite(path: &Path) -> bool {
     !is_stream(path) && path.exists()
+}
+
+/// Returns the path `.NAME.EXTENSION` in the directory of `path`. A long name is replaced by its hash, so that the result is
+/// a valid file name.
+pub fn hidden_sibling(path: &Path, extension: &str) -> PathBuf {
+    let name = path.file_name().unwrap_or_default();
+    let mut sibling = OsString::from(".");
+    match name.len() <= REPEATED_NAME_BYTES_MAX {
+        true => sibling.push(name),
+        false => sibling.push(format!("{:032x}", xxh3_128(name.as_encoded_bytes()))),
+    }
+    sibling.push(format!(".{extension}"));
+    path.with_file_name(sibling)
 }
 
 /// Opens an argument for reading.
@@ -214,11 +231,14 @@ impl Output {
         overwrite().or(replacement)
     }
 
-    /// Creates `TARGET.part`, locked so that a concurrent writer does not mistake it for the remains of an interrupted run.
+    /// Creates `.TARGET.quorumcall-part`, replacing the remains of an interrupted run. The file is locked, so that a concurrent
+    /// writer does not mistake it for such remains.
     fn create_part_file(target: &Path) -> io::Result<Self> {
-        let mut temporary = target.as_os_str().to_owned();
-        temporary.push(".part");
-        let temporary = PathBuf::from(temporary);
+        // `Path::file_name` ignores a trailing slash.
+        if target.as_os_str().as_encoded_bytes().ends_with(b"/") {
+            return Err(ErrorKind::IsADirectory.into());
+        }
+        let temporary = hidden_sibling(target, "quorumcall-part");
         if let Ok(found) = fs::symlink_metadata(&temporary) {
             let is_locked = |file: File| matches!(file.try_lock(), Err(TryLockError::WouldBlock));
             if found.is_file() && File::open(&temporary).is_ok_and(is_locked) {

@@ -34,3 +34,4 @@ the-audit-export-failed-verification = экспорт журнала аудит�
 it-has-no-verifiable-entries = в нём нет записей, которые можно проверить
 keep-these-files-export-the-audit-log-to-a-new-file-and-compare-the-two = сохраните эти файлы, экспортируйте журнал аудита в новый файл и сравните
 criteria-of-a-search = критерии поиска
+standard-output-is-closed-or-discarded = стандартный вывод закрыт или отбрасывается

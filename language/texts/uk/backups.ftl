@@ -34,3 +34,4 @@ the-audit-export-failed-verification = експорт журналу аудит�
 it-has-no-verifiable-entries = у ньому немає записів, які можна перевірити
 keep-these-files-export-the-audit-log-to-a-new-file-and-compare-the-two = збережіть ці файли, експортуйте журнал аудиту в новий файл і порівняйте
 criteria-of-a-search = критерії пошуку
+standard-output-is-closed-or-discarded = стандартне виведення закрито або відкидається

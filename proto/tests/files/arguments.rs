@@ -52,6 +52,27 @@ fn uncommitted_output_changes_nothing_and_excludes_other_writers() {
 }
 
 #[test]
+fn unrelated_part_file_is_kept() {
+    let directory = tempfile::tempdir().unwrap();
+    let [file, part] = ["file", "file.part"].map(|name| directory.path().join(name));
+    fs::write(&part, "a download").unwrap();
+    write(&file, "new");
+    assert_eq!(fs::read_to_string(&part).unwrap(), "a download");
+}
+
+#[test]
+fn longest_file_name_is_written_by_one_writer_at_a_time() {
+    let directory = tempfile::tempdir().unwrap();
+    let [file, other] = ["a", "b"].map(|end| directory.path().join("ї".repeat(127) + end));
+    let output = Output::create(&file).unwrap();
+    assert_eq!(Output::create(&file).unwrap_err().kind(), ErrorKind::ResourceBusy);
+    write(&other, "other");
+    output.commit_with(b"new").unwrap();
+    assert_eq!(fs::read_to_string(&file).unwrap(), "new");
+    assert_eq!(fs::read_dir(directory.path()).unwrap().count(), 2);
+}
+
+#[test]
 fn fifo_is_written_in_place_and_can_be_read_twice() {
     let directory = tempfile::tempdir().unwrap();
     let fifo = directory.path().join("fifo");

@@ -245,7 +245,7 @@ fn backup_restores_cluster_without_customers_erased_since() {
     let denied = world.operator(&save);
     world.identity = own;
     assert_eq!(denied.status.code(), Some(5), "{}", text(&denied.stderr));
-    assert!(!file.exists() && !world.data("backup.qc.part").exists());
+    assert!(!file.exists() && !world.data(".backup.qc.quorumcall-part").exists());
 
     // Events that cannot be written to disk exist only in the log, which a backup would truncate.
     let plain = world.data("plain.qc");
@@ -382,4 +382,19 @@ fn the_city_that_had_all_voters_burns_down_and_the_other_gets_a_new_authority(mu
     assert!(world.must(&["queue", "list", "-o", "json"]).contains("billing"));
     world.join("odesa", "odesa");
     world.until("others join", |status| status["nodes"][1]["state"] == "following");
+}
+
+#[test]
+fn backup_to_closed_standard_output_fails() {
+    let _turn = Turn::quiet();
+    let world = World::found("closed-output");
+    let save = |redirection: &str| {
+        let mut shell = Command::new("sh");
+        shell.args(["-c", &format!("exec \"$@\" {redirection}"), "sh"]);
+        shell.arg(env!("CARGO_BIN_EXE_quorumcall")).arg("--identity").arg(&world.identity);
+        shell.args(["snapshot", "save", "-", "--without-authority"]).output().expect("it starts")
+    };
+    let closed = save(">&-");
+    assert!(!closed.status.success() && text(&closed.stderr).contains("E-OUTPUT"), "{closed:?}");
+    ok(save(">/dev/null"));
 }

@@ -1,6 +1,5 @@
 //! The position of an audit export, kept outside the exported file so that it survives log rotation.
 
-use std::ffi::OsString;
 use std::fs;
 use std::io::{self, ErrorKind, Read};
 use std::path::{Path, PathBuf};
@@ -62,10 +61,7 @@ impl Cursor {
 
 /// The default cursor file of an export: `.NAME.cursor` beside it. It is hidden so that logrotate's wildcards skip it.
 pub(super) fn beside(export: &Path) -> PathBuf {
-    let mut name = OsString::from(".");
-    name.push(export.file_name().unwrap_or_default());
-    name.push(".cursor");
-    export.with_file_name(name)
+    files::hidden_sibling(export, "cursor")
 }
 
 /// Whether the directory has a rotated copy of an export, such as `audit.log.1`, `audit.log.gz` or `audit-20270101.log`.

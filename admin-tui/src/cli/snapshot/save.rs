@@ -10,6 +10,7 @@ use proto::backup::{BadBackup, Reader};
 use proto::encrypted::Encrypter;
 use proto::files;
 use proto::stored::v1::backup_item::Item;
+use rustix::fs::{OFlags, fcntl_getfl, fstat, stat};
 
 use super::super::part::{Part, keep_stdout_for_data};
 use super::file::Verifier;
@@ -50,6 +51,15 @@ pub struct SaveArgs {
     pub reason: Option<Label>,
 }
 
+/// Whether the process was started without standard output. Rust's runtime then opens `/dev/null` for reading and writing in its
+/// place, whereas a shell's `>/dev/null` opens it for writing only.
+fn is_stdout_closed() -> bool {
+    let stdout = std::io::stdout();
+    let (Ok(open), Ok(null)) = (fstat(&stdout), stat("/dev/null")) else { return false };
+    (open.st_dev, open.st_ino) == (null.st_dev, null.st_ino)
+        && fcntl_getfl(&stdout).is_ok_and(|flags| flags.contains(OFlags::RDWR))
+}
+
 pub(super) fn run(
     options: &Options,
     args: &SaveArgs,
@@ -63,6 +73,14 @@ pub(super) fn run(
             tr!("no backup was taken"),
             tr!("with --without-authority alone, the passphrase would protect nothing"),
             tr!("add --encrypt, or leave out --passphrase-file"),
+        ));
+    }
+    if files::is_stdout(path) && is_stdout_closed() {
+        return Err(Failure::new(
+            ErrorCode::Output,
+            tr!("no backup was taken"),
+            tr!("standard output is closed or discarded"),
+            tr!("name a file, or use a pipe or a redirection"),
         ));
     }
     // Check this before prompting for a passphrase.
