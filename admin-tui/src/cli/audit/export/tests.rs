@@ -1,0 +1,324 @@
+use std::fs::File;
+use std::io::Read;
+use std::net::{Ipv4Addr, TcpListener};
+use std::os::unix::net::UnixDatagram;
+use std::{fs, thread};
+
+use acd::codec::{audit_record_to_stored, audit_trail_to_stored};
+use acd::command::ConfigCommand;
+use acd::ids::{PrincipalId, SkillId};
+use acd::record::AuditRecord;
+use acd::text::Label;
+use acd::time::LogTime;
+use acd::trail::AuditTrail;
+
+use super::target::read_cursor;
+use super::*;
+use crate::cli::tests::is_documented;
+use crate::reconcile::Field;
+use crate::testing::Node;
+
+/// Returns a hash chain of `count` audit records.
+pub fn acts(count: u64) -> Vec<AuditRecord> {
+    let mut acts: Vec<AuditRecord> = Vec::new();
+    for n in 1..=count {
+        let skill = SkillId::new("language").expect("a skill");
+        let name = Label::new(&format!("Language {n}")).expect("a name");
+        let put = ConfigCommand::PutSkill { skill, name, expected: None };
+        let vira = PrincipalId::new("vira").expect("a name");
+        let way = Label::new("certificate 07 from 10.0.0.1").ok();
+        let at = LogTime(1_797_854_400_000 + n / 2);
+        let mut act = AuditRecord { way, ..AuditRecord::new(at, vira, put.into()) };
+        act.link = Some(AuditLink::after(acts.last().and_then(|last| last.link), &act));
+        acts.push(act);
+    }
+    acts
+}
+
+/// Makes the node serve `acts`, with the last of `all` as the head of its audit log.
+pub fn has(node: &Node, acts: &[AuditRecord], all: &[AuditRecord]) {
+    let mut inside = node.inside();
+    let entry = |act: &AuditRecord| {
+        let index = act.link.expect("a place").number;
+        api::AuditEntry { index, ordinal: 0, record: Some(audit_record_to_stored(act)) }
+    };
+    inside.boards.audit = acts.iter().map(entry).collect();
+    let last = all.last().and_then(|act| act.link);
+    let trail = AuditTrail { last, shortened: Vec::new() };
+    inside.boards.trail = Some(audit_trail_to_stored(&trail));
+}
+
+#[test]
+fn export_resumes_after_truncated_last_line() {
+    let (node, all, folder) = (Node::start(), acts(5), tempfile::tempdir().expect("a folder"));
+    let path = folder.path().join("trail.jsonl");
+    let export = || node.run(&["audit", "export", path.to_str().expect("a path")]).ok().out;
+    has(&node, &all[..3], &all[..3]);
+    assert!(export().starts_with("3 acts added"));
+    let whole = fs::read(&path).expect("a file");
+    fs::write(&path, &whole[..whole.len() - 9]).expect("a file");
+    has(&node, &all, &all);
+    assert!(export().starts_with("3 acts added"));
+    assert!(export().starts_with("0 acts added"));
+    let text = fs::read_to_string(&path).expect("a file");
+    let lines = text.lines().map(|line| serde_json::from_str(line).expect("JSON"));
+    let lines: Vec<serde_json::Value> = lines.collect();
+    let numbers: Vec<_> = lines.iter().map(|line| line["number"].as_u64()).collect();
+    assert_eq!(numbers, [1, 2, 3, 4, 5].map(Some));
+    assert_eq!(lines[0]["way"], "certificate 07 from 10.0.0.1");
+    lines.iter().for_each(is_documented);
+
+    for other in ["something else\n", "something else", "{\"name\":\"something else\"}"] {
+        fs::write(&path, other).expect("a file");
+        let refused = node.run(&["audit", "export", path.to_str().expect("a path")]);
+        assert_eq!(refused.error(), "E-PRECONDITION");
+        assert_eq!(fs::read_to_string(&path).expect("a file"), other);
+    }
+}
+
+#[test]
+fn export_resumes_after_restore_from_older_backup() {
+    let (node, all, folder) = (Node::start(), acts(5), tempfile::tempdir().expect("a folder"));
+    let path = folder.path().join("trail.jsonl");
+    let export = || node.run(&["audit", "export", path.to_str().expect("a path")]);
+    has(&node, &all, &all);
+    export().ok();
+    let mut anew = all[..2].to_vec();
+    // The first entry records the recovery, with the backup's timestamp.
+    for at in [all[1].at, LogTime(all[4].at.0 + 1)] {
+        let mut act = AuditRecord { at, link: None, ..all[4].clone() };
+        act.link = Some(AuditLink::after(anew.last().and_then(|last| last.link), &act));
+        anew.push(act);
+    }
+    has(&node, &anew, &anew);
+    let ran = export();
+    assert_eq!(ran.error(), "E-AUDIT-BROKEN");
+    assert!(ran.out.starts_with("2 acts added") && ran.err.contains("another act 3"), "{ran:?}");
+    assert!(export().ok().out.starts_with("0 acts added"));
+    assert_eq!(fs::read_to_string(&path).expect("a file").lines().count(), 7);
+}
+
+#[test]
+fn export_resumes_after_island_merge() {
+    let (node, all, folder) = (Node::start(), acts(5), tempfile::tempdir().expect("a folder"));
+    let path = folder.path().join("trail.jsonl");
+    let export = || node.run(&["audit", "export", path.to_str().expect("a path")]).ok().out;
+    has(&node, &all[..3], &all[..3]);
+    assert!(export().starts_with("3 acts added"));
+    let mut trail = all[..3].to_vec();
+    // The island's entry is older than those the cluster wrote in the meantime.
+    for at in [all[0].at, all[4].at] {
+        let mut act = AuditRecord { at, link: None, ..all[3].clone() };
+        act.link = Some(AuditLink::after(trail.last().and_then(|last| last.link), &act));
+        trail.push(act);
+        has(&node, &trail, &trail);
+        assert!(export().starts_with("1 act added"), "{at:?}");
+        assert!(export().starts_with("0 acts added"), "{at:?}");
+    }
+}
+
+/// The numbers of the entries in an export.
+fn numbers(path: &Path) -> Vec<u64> {
+    let text = fs::read_to_string(path).expect("a file");
+    text.lines().filter_map(|line| Some(read_cursor(line.as_bytes())?.link()?.number)).collect()
+}
+
+#[test]
+fn export_continues_and_detects_gaps_after_rotation() {
+    let rotations: [fn(&Path) -> io::Result<()>; 4] = [
+        |path| fs::rename(path, path.with_extension("log.1")),
+        |path| fs::rename(path, path.with_file_name("audit-20270101.log")),
+        |path| fs::rename(path, path.with_file_name("old")).and_then(|()| fs::write(path, "")),
+        |path| fs::write(path, ""),
+    ];
+    let (node, all) = (Node::start(), acts(7));
+    for rotate in rotations {
+        let directory = tempfile::tempdir().expect("a directory");
+        let path = directory.path().join("audit.log");
+        let export = || node.run(&["audit", "export", path.to_str().expect("a path")]);
+        has(&node, &all[..2], &all[..2]);
+        export().ok();
+        rotate(&path).expect("rotated");
+        assert!(export().ok().out.starts_with("0 acts added"));
+        has(&node, &all[..4], &all[..4]);
+        export().ok();
+        assert_eq!(numbers(&path), [3, 4]);
+        node.run(&["audit", "verify", path.to_str().expect("a path")]).ok();
+        rotate(&path).expect("rotated");
+        has(&node, &all[5..], &all);
+        assert!(export().err.contains("act 5 is missing"));
+        assert_eq!(numbers(&path), [6, 7]);
+    }
+}
+
+#[test]
+fn deleted_export_is_rewritten_without_resending() {
+    let (node, all, folder) = (Node::start(), acts(6), tempfile::tempdir().expect("a folder"));
+    let [path, log] = ["audit.log", "socket"].map(|name| folder.path().join(name));
+    let socket = UnixDatagram::bind(&log).expect("a socket");
+    socket.set_nonblocking(true).expect("a socket");
+    let [file, server] = [&path, &log].map(|path| path.to_str().expect("a path"));
+    let export = || node.run(&["audit", "export", file, "--send-to", server]);
+    for count in [2, 3] {
+        has(&node, &all[..count], &all[..count]);
+        export().ok();
+        assert_eq!(numbers(&path).len(), count);
+        fs::remove_file(&path).expect("deleted");
+    }
+    assert_eq!(std::iter::from_fn(|| socket.recv(&mut [0; 8192]).ok()).count(), 3);
+    has(&node, &all[4..], &all);
+    assert!(export().err.contains("act 4 is missing"));
+}
+
+#[test]
+fn cursor_file_resumes_an_export_to_a_device() {
+    let (node, all, folder) = (Node::start(), acts(3), tempfile::tempdir().expect("a folder"));
+    let cursor = folder.path().join("cursor").display().to_string();
+    let export = || node.run(&["audit", "export", "/dev/null", "--cursor-file", &cursor]);
+    has(&node, &all[..2], &all[..2]);
+    assert!(export().ok().out.starts_with("2 acts added"));
+    has(&node, &all, &all);
+    assert!(export().ok().out.starts_with("1 act added"));
+    fs::write(&cursor, "something else").expect("a file");
+    assert_eq!(export().error(), "E-PRECONDITION");
+}
+
+#[test]
+fn concurrent_exports_to_one_file_are_rejected() {
+    let (node, all, folder) = (Node::start(), acts(1), tempfile::tempdir().expect("a folder"));
+    let path = folder.path().join("trail.jsonl");
+    let export = || node.run(&["audit", "export", path.to_str().expect("a path")]);
+    has(&node, &all, &all);
+    let other = File::create(&path).expect("a file");
+    other.lock().expect("its lock");
+    let refused = export();
+    assert_eq!(refused.error(), "E-PRECONDITION");
+    assert!(refused.err.contains("another export writes it now"), "{refused:?}");
+    drop(other);
+    assert!(export().ok().out.starts_with("1 act added"));
+}
+
+#[test]
+fn incomplete_log_or_newer_cluster_writes_nothing() {
+    let (node, all, folder) = (Node::start(), acts(3), tempfile::tempdir().expect("a folder"));
+    let path = folder.path().join("trail.jsonl");
+    let export = || node.run(&["audit", "export", path.to_str().expect("a path")]);
+    has(&node, &all, &all);
+    node.inside().boards.incomplete = true;
+    assert_eq!(export().error(), "E-UNAVAILABLE");
+    assert_eq!(fs::read_to_string(&path).expect("a file"), "");
+    node.inside().boards.incomplete = false;
+    let later = api::ClusterStatus { version: CLUSTER_VERSION_MAX + 1, ..Default::default() };
+    node.inside().boards.cluster = Some(later);
+    assert_eq!(export().error(), "E-PRECONDITION");
+    node.inside().boards.cluster = None;
+    assert!(export().ok().out.starts_with("3 acts added"));
+}
+
+#[test]
+fn missing_entries_are_reported_and_others_written() {
+    let (node, all) = (Node::start(), acts(6));
+    let export = || node.run(&["audit", "export", "-"]);
+    has(&node, &[&all[..2], &all[3..]].concat(), &all);
+    let ran = export();
+    assert_eq!((ran.error(), ran.out.lines().count()), ("E-AUDIT-BROKEN", 5));
+    assert!(ran.err.contains("act 3 is missing"), "{ran:?}");
+    has(&node, &all[..4], &all);
+    assert!(export().err.contains("acts 5 to 6 are missing"));
+    let mut changed = all.clone();
+    changed[3].principal = PrincipalId::new("olena").expect("a name");
+    has(&node, &changed, &all);
+    assert!(export().err.contains("act 4 is not as it was written"));
+}
+
+#[test]
+fn syslog_lines_follow_rfc_5424() {
+    let (node, all) = (Node::start(), acts(2));
+    has(&node, &all, &all);
+    let ran = node.run(&["audit", "export", "-", "--syslog"]).ok();
+    let line = ran.out.lines().next().expect("a line");
+    let head = "<109>1 2026-12-21T12:00:00Z ";
+    assert!(line.starts_with(head) && line.contains(" quorumcall - audit - {\""), "{line}");
+    assert_eq!(read_cursor(line.as_bytes()).expect("an act").link(), all[0].link);
+}
+
+#[test]
+fn entries_are_sent_by_socket_or_tcp_and_retried() {
+    let (node, all, folder) = (Node::start(), acts(3), tempfile::tempdir().expect("a folder"));
+    let path = |name: &str| folder.path().join(name).display().to_string();
+    let (file, log) = (path("trail.jsonl"), path("log"));
+    let export = |server: &str| node.run(&["audit", "export", &file, "--send-to", server]);
+    has(&node, &all[..2], &all[..2]);
+    assert_eq!(export(&log).error(), "E-OUTPUT");
+    let socket = UnixDatagram::bind(&log).expect("a socket");
+    export(&log).ok();
+    let mut room = [0; 8192];
+    for act in &all[..2] {
+        let length = socket.recv(&mut room).expect("an act");
+        let line = &room[..length];
+        assert!(line.starts_with(b"<109>quorumcall: {"), "{}", line.escape_ascii());
+        assert_eq!(read_cursor(line).expect("an act").link(), act.link);
+    }
+
+    has(&node, &all, &all);
+    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("a port");
+    let address = listener.local_addr().expect("bound").to_string();
+    let server = thread::spawn(move || {
+        let (mut stream, _) = listener.accept().expect("a connection");
+        let mut sent = String::new();
+        stream.read_to_string(&mut sent).expect("text");
+        sent
+    });
+    export(&address).ok();
+    let sent = server.join().expect("it has read all");
+    let (length, line) = sent.split_once(' ').expect("a length");
+    assert_eq!(length, line.len().to_string());
+    assert!(line.ends_with("}\n"), "{line}");
+    assert!(line.starts_with("<109>1 2026-12-21T12:00:00"), "{line}");
+    assert_eq!(read_cursor(line.as_bytes()).expect("an act").link(), all[2].link);
+}
+
+#[test]
+fn oversized_entry_is_truncated_and_later_ones_sent() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let log = folder.path().join("log");
+    let socket = UnixDatagram::bind(&log).expect("a socket");
+    let long = || Some("ї".repeat(200_000));
+    let change = |field: String| Field { field, before: long(), after: long() };
+    let told = |(record, changes): (&AuditRecord, usize)| {
+        let stored = Some(audit_record_to_stored(record));
+        let entry = api::AuditEntry { index: 1, ordinal: 0, record: stored };
+        let mut line = Line::of(entry, None).expect("an act");
+        line.act.changes = (0..changes).map(|n| change(format!("queues.{n}"))).collect();
+        let json = json(&line).expect("JSON");
+        (line.act, json)
+    };
+    let all = acts(3);
+    let lines: Vec<_> = all.iter().zip([1, 12, 0]).map(told).collect();
+    syslog::send(log.to_str().expect("a path"), &lines, "test").expect("it takes them");
+    let mut room = [0; 8192];
+    for (act, (is_cut, changes)) in all.iter().zip([(true, 1..2), (true, 2..12), (false, 0..1)]) {
+        let length = socket.recv(&mut room).expect("an act");
+        let line = &room[..length];
+        assert_eq!(read_cursor(line).expect("an act").link(), act.link);
+        let begins = line.iter().position(|byte| *byte == b'{').expect("JSON");
+        let json: serde_json::Value = serde_json::from_slice(&line[begins..]).expect("JSON");
+        is_documented(&json);
+        assert_eq!(json["cut"] == true, is_cut, "{json}");
+        let left = json["changes"].as_array().map(Vec::len);
+        assert!(left.is_some_and(|left| changes.contains(&left)), "{json}");
+    }
+}
+
+#[test]
+fn export_with_the_longest_file_name_keeps_a_cursor() {
+    let (node, all, folder) = (Node::start(), acts(3), tempfile::tempdir().expect("a folder"));
+    let path = folder.path().join("a".repeat(255));
+    let export = || node.run(&["audit", "export", path.to_str().expect("a path")]).ok();
+    has(&node, &all[..2], &all[..2]);
+    export();
+    fs::write(&path, "").expect("truncated");
+    has(&node, &all, &all);
+    export();
+    assert_eq!(numbers(&path), [3]);
+}
