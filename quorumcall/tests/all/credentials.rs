@@ -27,7 +27,7 @@ id = "crm"
 roles = ["viewer"]
 "#;
 
-fn wait_until(what: &str, mut condition: impl FnMut() -> bool) {
+pub fn wait_until(what: &str, mut condition: impl FnMut() -> bool) {
     let started = Instant::now();
     while !condition() {
         assert!(started.elapsed() < PATIENCE, "timed out: {what}");
@@ -56,6 +56,16 @@ fn alarm_text<'a>(status: &'a Value, id: &str) -> Option<&'a str> {
 
 fn alarms(world: &World) -> Value {
     json(text(&world.operator(&["alarm", "list", "-o", "json"]).stdout))
+}
+
+/// Writes an HTTPS certificate that expired on 2020-03-01, and returns its settings for `[http]`.
+fn expired_https_certificate(world: &World) -> &'static str {
+    let key = rcgen::KeyPair::generate().unwrap();
+    let mut https = rcgen::CertificateParams::new(["desk.example".to_owned()]).unwrap();
+    https.not_after = rcgen::date_time_ymd(2020, 3, 1);
+    fs::write(world.data("https.pem"), https.self_signed(&key).unwrap().pem()).unwrap();
+    fs::write(world.data("https.key"), key.serialize_pem()).unwrap();
+    "certificate = \"https.pem\"\nkey = \"https.key\"\n"
 }
 
 #[test]
@@ -116,13 +126,7 @@ fn alarms_cover_every_credential_and_give_the_offline_command() {
     world.start(&["run"], "kyiv");
     world.until("a leader", |status| status["leader"] == 1);
 
-    let key = rcgen::KeyPair::generate().unwrap();
-    let mut https = rcgen::CertificateParams::new(["desk.example".to_owned()]).unwrap();
-    https.not_after = rcgen::date_time_ymd(2020, 3, 1);
-    fs::write(world.data("https.pem"), https.self_signed(&key).unwrap().pem()).unwrap();
-    fs::write(world.data("https.key"), key.serialize_pem()).unwrap();
-    let tls = "certificate = \"https.pem\"\nkey = \"https.key\"\n";
-    let _gateway = Gateway::serve(&world, "kyiv", &address(), tls);
+    let _gateway = Gateway::serve(&world, "kyiv", &address(), expired_https_certificate(&world));
 
     for (id, expected) in [
         ("certificate-expires:web", "quorumcall node issue --authority ca.pem --principal web"),
@@ -132,6 +136,20 @@ fn alarms_cover_every_credential_and_give_the_offline_command() {
         wait_until(id, || alarm_text(&alarms(&world), id).is_some_and(|t| t.contains(expected)));
     }
     assert!(!world.data("gateway.identity.renewed").exists());
+}
+
+#[test]
+fn https_certificate_of_a_viewer_only_gateway_raises_an_alarm() {
+    let _turn = Turn::quiet();
+    let world = cluster("viewer-https");
+    let identity = path(&world, "gateway.identity");
+    fs::remove_file(&identity).unwrap();
+    world.must(&["identity", "issue", "crm", "--out", &identity]);
+    let _gateway = Gateway::serve(&world, "kyiv", &address(), expired_https_certificate(&world));
+    wait_until("the alarm", || {
+        alarm_text(&alarms(&world), "https-certificate-expires:crm")
+            .is_some_and(|text| text.contains("expired on 2020-03-01"))
+    });
 }
 
 #[test]

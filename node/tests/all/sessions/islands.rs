@@ -4,7 +4,7 @@ use std::fs;
 use std::future::pending;
 use std::pin::pin;
 
-use acd::command::{DrillCommand, Put};
+use acd::command::{DrillCommand, Put, Submission, WorkCommand};
 use acd::config::{ReturnMode, SiteConfig, SiteOptions, WholeSite};
 use acd::drill::{DrillPlan, Scenario, StopRule};
 use acd::event::SiteState;
@@ -18,6 +18,8 @@ use proto::api::v1::island_status::State;
 use proto::api::v1::islands_client::IslandsClient;
 use proto::api::v1::reads_client::ReadsClient;
 use proto::api::v1::seat_client::SeatClient;
+use proto::peer::v1::DrillServiceRequest;
+use proto::peer::v1::peer_client::PeerClient;
 use stored::{contact_command, work_command};
 
 use super::*;
@@ -220,6 +222,72 @@ async fn backdated_hang_up_is_listed_in_the_period_of_its_end() {
     let ask = api::ListRecordsRequest { linearizable: true, to_ms, ..Default::default() };
     let found = ReadsClient::with_origin(channel, origin()).list_records(ask).await.unwrap();
     assert_eq!(found.into_inner().contacts.len(), 1);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn only_a_gateway_backdates_work_on_the_command_stream() {
+    const TALK_MS: u64 = 300;
+    let cluster = centre(&["anna"]).await;
+    let (mut edge, _) = edge_comes(&cluster, origin(), &[]).await;
+    let mut anna = log_in(cluster.channel(1, &cluster.identity("anna")), "anna").await;
+    let (epoch, _) = anna.opened().await;
+    anna.must(Ask::Ready(Ready {})).await;
+    for (id, sender, session) in [("c-1", "anna", Some(epoch)), ("c-2", DESK, None)] {
+        edge.call(id).await;
+        let token = connect(&mut edge, &mut anna, id).await;
+        let connected = SystemClock.now_ms();
+        until("they have talked", || SystemClock.now_ms() > connected + 2 * TALK_MS).await;
+        let contact = ContactId::new(id).unwrap();
+        let end = WorkCommand::End { contact, token: OfferToken(token) };
+        let end = Submission { session, age: Some(Millis::minutes(1)), ..submission(sender, end) };
+        let sender = cluster.identity(sender);
+        answered("the call ends", async || is_done(&cluster.ask(1, &sender, &end).await)).await;
+        let (contact, disposition, resolved) = (id.to_owned(), None, None);
+        let complete = work_command::Complete { contact, token, disposition, resolved };
+        anna.must(work(OfWork::Complete(complete))).await;
+    }
+    let channel = cluster.channel(1, &cluster.identity(ADMIN));
+    let request = api::ListRecordsRequest { linearizable: true, ..Default::default() };
+    let found = ReadsClient::with_origin(channel, origin()).list_records(request).await.unwrap();
+    let records = found.into_inner().contacts.into_iter().map(|it| it.record.unwrap());
+    let talked: Vec<_> = records.map(|it| (it.contact, it.talk_ms >= TALK_MS)).collect();
+    assert_eq!(talked, [("c-1".to_owned(), true), ("c-2".to_owned(), false)]);
+}
+
+/// Reports a call that was abandoned just now, after a wait of `age_ms`.
+async fn abandon_after(edge: &mut FrontEnd, contact: &str, age_ms: u64) {
+    let request = Some(Report::Command(stored::ContactCommand { command: Some(enqueue(contact)) }));
+    edge.send(IngressRequest { tag: 100, request, age_ms }).await;
+    assert!(is_done(&edge.answer(100).await).is_some());
+    edge.must(OfContact::HangUp(contact_command::HangUp { contact: contact.to_owned() })).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn drill_measures_an_island_wait_after_an_earlier_longer_one() {
+    let cluster = centre(&[]).await;
+    may_serve_alone(&cluster).await;
+    let (mut edge, _) = edge_comes(&cluster, origin(), &[]).await;
+    abandon_after(&mut edge, "c-1", 900_000).await;
+    cut_off(&cluster).await;
+    let island = begun(&cluster, 1).await;
+    let (mut edge, _) = edge_comes(&cluster, on(island), &[]).await;
+    abandon_after(&mut edge, "c-2", 20_000).await;
+
+    let founding = &cluster.founded.founding;
+    let mut request = tonic::Request::new(DrillServiceRequest { drill: 1 });
+    for (name, value) in [
+        ("quorumcall-cluster", founding.cluster.to_string()),
+        ("quorumcall-from", "2".to_owned()),
+        ("quorumcall-from-incarnation", format!("{:032x}", founding.members[1].incarnation)),
+        ("quorumcall-to-incarnation", format!("{:032x}", founding.members[0].incarnation)),
+    ] {
+        request.metadata_mut().insert(name, value.parse().unwrap());
+    }
+    let node_2 = node::identity::Identity::load(&cluster.data(2).join("node.identity")).unwrap();
+    let mut peer = PeerClient::with_origin(cluster.channel(1, &node_2), origin());
+    let service = peer.drill_service(request).await.unwrap().into_inner();
+    assert!((20_000..900_000).contains(&service.longest_wait_ms), "{service:?}");
+    assert_eq!(service.longest_wait_queue, QUEUE);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
