@@ -13,31 +13,22 @@ use crate::output::plain;
 
 /// Returns the failure for an unusable identity.
 pub fn no_identity(path: &Path, error: &IdentityError) -> Failure {
-    let what = tr!("the identity {path} cannot be used", path = path.display());
+    let what = tr!("identity-unusable", path = path.display());
     let why = received(&error.to_string()).into_owned();
     let (code, remedy) = match error {
         IdentityError::File { error } => match error.kind() {
-            io::ErrorKind::NotFound => (
-                ErrorCode::IdentityMissing,
-                tr!(
-                    "name the file with --identity or QUORUMCALL_IDENTITY; `quorumcall node init` \
-                     and `found` write operator.identity, `quorumcall node issue` makes others"
-                ),
-            ),
+            io::ErrorKind::NotFound => (ErrorCode::IdentityMissing, tr!("identity-missing-remedy")),
             io::ErrorKind::PermissionDenied => {
-                (ErrorCode::FileForbidden, tr!("run as the user it belongs to, or use your own"))
+                (ErrorCode::FileForbidden, tr!("identity-forbidden-remedy"))
             }
-            _ => (ErrorCode::FileUnreadable, tr!("check the disk and try again")),
+            _ => (ErrorCode::FileUnreadable, tr!("file-check-disk-remedy")),
         },
-        IdentityError::Exposed { .. } => (
-            ErrorCode::IdentityExposed,
-            tr!("chmod 600 it; if others use this machine they may have the key: have a new one \
-                 issued"),
-        ),
-        IdentityError::Malformed { .. } => (
-            ErrorCode::IdentityMalformed,
-            tr!("restore the file as it was issued, or have a new one issued"),
-        ),
+        IdentityError::Exposed { .. } => {
+            (ErrorCode::IdentityExposed, tr!("identity-permissions-remedy"))
+        }
+        IdentityError::Malformed { .. } => {
+            (ErrorCode::IdentityMalformed, tr!("identity-damaged-remedy"))
+        }
     };
     Failure::new(code, what, why, remedy)
 }
@@ -46,12 +37,9 @@ pub fn no_identity(path: &Path, error: &IdentityError) -> Failure {
 pub fn expired_identity(path: &Path, error: &CertificateExpired) -> Failure {
     Failure::new(
         ErrorCode::CertificateDate,
-        tr!("the identity {path} cannot be used", path = path.display()),
+        tr!("identity-unusable", path = path.display()),
         received(&error.to_string()).into_owned(),
-        tr!(
-            "ask an admin to run `quorumcall identity issue`, or run `quorumcall node issue` where \
-             the CA key is; if the date is in the future, correct this machine's clock"
-        ),
+        tr!("identity-expired-remedy"),
     )
 }
 
@@ -66,63 +54,53 @@ impl Failure {
     pub(crate) fn from_error(error: &ClientError) -> Self {
         let why = told(error);
         let (code, what, remedy) = match error {
-            ClientError::NoEndpoint | ClientError::BadEndpoint { .. } => (
-                ErrorCode::NoEndpoint,
-                tr!("no node was asked"),
-                tr!("name nodes with --endpoint HOST:PORT, or have an identity issued that names \
-                     them"),
-            ),
+            ClientError::NoEndpoint | ClientError::BadEndpoint { .. } => {
+                (ErrorCode::NoEndpoint, tr!("client-no-endpoint"), tr!("client-no-endpoint-remedy"))
+            }
             ClientError::BadIdentity { .. } => (
                 ErrorCode::IdentityMalformed,
-                tr!("no node was asked"),
-                tr!("restore the file as it was issued, or have a new one issued"),
+                tr!("client-no-endpoint"),
+                tr!("identity-damaged-remedy"),
             ),
             ClientError::Unavailable { .. } => (
                 ErrorCode::Unavailable,
-                tr!("the cluster does not answer"),
-                tr!("see whether its nodes run and whether a majority of them reach each other; \
-                     ask others with --endpoint, or wait longer with --timeout"),
+                tr!("client-cluster-unreachable"),
+                tr!("client-cluster-unreachable-remedy"),
             ),
             ClientError::NotYet { .. } => (
                 ErrorCode::Unavailable,
-                tr!("no node is ready for this yet"),
-                tr!("ask others with --endpoint, or try again later"),
+                tr!("client-no-node-ready"),
+                tr!("client-no-node-ready-remedy"),
             ),
             ClientError::Unknown { .. } => (
                 ErrorCode::OutcomeUnknown,
-                tr!("the outcome is not known"),
-                tr!("check whether it was done before you repeat it"),
+                tr!("client-outcome-unknown"),
+                tr!("client-outcome-unknown-remedy"),
             ),
             ClientError::Refused { code, .. } => return refused(code, &why),
             // Only an SSH session can end while the process is still running.
             ClientError::KeyNotGood { .. } => {
-                (ErrorCode::Ssh, tr!("you are no longer logged in"), tr!("log in again"))
+                (ErrorCode::Ssh, tr!("client-session-ended"), tr!("client-session-ended-remedy"))
             }
             ClientError::NotPermitted { .. } => (
                 ErrorCode::NotPermitted,
-                tr!("you may not do this"),
-                tr!("ask an admin for the role, or somebody who has it to act"),
+                tr!("client-permission-denied"),
+                tr!("client-permission-denied-remedy"),
             ),
-            ClientError::NotFound { .. } => (
-                ErrorCode::NotFound,
-                tr!("it does not exist"),
-                tr!(
-                    "check the spelling; with --linearizable the node catches up before it answers"
-                ),
-            ),
+            ClientError::NotFound { .. } => {
+                (ErrorCode::NotFound, tr!("client-not-found"), tr!("client-not-found-remedy"))
+            }
             ClientError::Failed { code: Code::InvalidArgument, message } => {
                 return Self::new(
                     ErrorCode::InvalidArgument,
-                    tr!("an option is not as it has to be"),
+                    tr!("client-invalid-option"),
                     received(&plain(message)).into_owned(),
-                    tr!("correct it; `--help` says what each option takes"),
+                    tr!("client-invalid-option-remedy"),
                 );
             }
-            ClientError::Failed { .. } => (
-                ErrorCode::NodeFailed,
-                tr!("the node could not do it"),
-                tr!("see the node's log; it and this program may be of different releases"),
-            ),
+            ClientError::Failed { .. } => {
+                (ErrorCode::NodeFailed, tr!("client-node-failed"), tr!("client-node-failed-remedy"))
+            }
         };
         Self::new(code, what, why, remedy)
     }
@@ -148,15 +126,15 @@ fn refused(code: &str, why: &str) -> Failure {
     if code == "stale-revision" {
         return Failure::new(
             ErrorCode::StalePlan,
-            tr!("somebody else has changed it since"),
+            tr!("client-conflict"),
             why,
-            tr!("check its current state, then decide again"),
+            tr!("client-conflict-remedy"),
         );
     }
     Failure::new(
         ErrorCode::Refused,
-        tr!("the contact centre refused it"),
+        tr!("client-rejected"),
         why,
-        tr!("`quorumcall explain {code}` says what to do", code = plain(code)),
+        tr!("client-rejected-remedy", code = plain(code)),
     )
 }

@@ -47,9 +47,9 @@ impl ClusterConnection {
             |error| {
                 Failure::new(
                     ErrorCode::System,
-                    tr!("the program cannot start"),
-                    tr!("the system gives it no thread: {error}", error),
-                    tr!("check the limits of your user (`ulimit -a`)"),
+                    tr!("cli-start-failed"),
+                    tr!("thread-spawn-failed-cause", error),
+                    tr!("thread-spawn-failed-remedy"),
                 )
             },
         )?;

@@ -35,9 +35,9 @@ fn run_command(
     if options.visit.is_some() && cli.command.touches_files() {
         return Err(Failure::new(
             ErrorCode::NotByVisitors,
-            tr!("nothing was done"),
-            tr!("you came in by SSH, and this command reads or writes files of the node's machine"),
-            tr!("use `-` for standard input or output, or run quorumcall on your own machine"),
+            tr!("error-nothing-done"),
+            tr!("ssh-file-access-cause"),
+            tr!("ssh-file-access-remedy"),
         ));
     }
     let on_island = crate::island_route::route(&cli.command, options);

@@ -124,11 +124,11 @@ impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { code, what, why, remedy, request: _ } = self;
         let code = code.as_str();
-        f.write_str(&tr!("error {code}: {what}", code, what))?;
+        f.write_str(&tr!("error-heading", code, what))?;
         f.write_str("\n  ")?;
-        f.write_str(&tr!("why: {why}", why))?;
+        f.write_str(&tr!("error-cause-line", why))?;
         f.write_str("\n  ")?;
-        f.write_str(&tr!("do:  {remedy}", remedy))
+        f.write_str(&tr!("error-remedy-line", remedy))
     }
 }
 
@@ -169,24 +169,22 @@ impl Failure {
         let (code, why, remedy) = match error.kind() {
             io::ErrorKind::NotFound => (
                 ErrorCode::FileMissing,
-                tr!("there is no such file").into(),
-                tr!("check the path; it is taken from the current directory"),
+                tr!("file-not-found-cause").into(),
+                tr!("file-not-found-remedy"),
             ),
             io::ErrorKind::IsADirectory => (
                 ErrorCode::FileIsDirectory,
-                tr!("it is a directory").into(),
-                tr!("give the file itself"),
+                tr!("file-is-directory-cause").into(),
+                tr!("file-is-directory-remedy"),
             ),
             io::ErrorKind::PermissionDenied => (
                 ErrorCode::FileForbidden,
-                tr!("the system does not let you read it").into(),
-                tr!("ask its owner for permission, or run as a user who has it"),
+                tr!("file-permission-denied-cause").into(),
+                tr!("file-permission-denied-remedy"),
             ),
-            _ => {
-                (ErrorCode::FileUnreadable, error.to_string(), tr!("check the disk and try again"))
-            }
+            _ => (ErrorCode::FileUnreadable, error.to_string(), tr!("file-check-disk-remedy")),
         };
-        let what = tr!("{file} cannot be read", file = path.display());
+        let what = tr!("file-read-failed", file = path.display());
         Self::new(code, what, why, remedy)
     }
 
@@ -194,9 +192,9 @@ impl Failure {
     pub fn unwritable(path: &Path, error: &io::Error) -> Self {
         Self::new(
             ErrorCode::Output,
-            tr!("{file} cannot be written", file = path.display()),
+            tr!("file-write-failed", file = path.display()),
             error.to_string(),
-            tr!("check the folder, its owner and the room on the disk"),
+            tr!("context-file-not-saved-remedy"),
         )
     }
 
@@ -204,9 +202,9 @@ impl Failure {
     pub fn unexpected_response(why: String) -> Self {
         Self::new(
             ErrorCode::NotAsExpected,
-            tr!("the cluster did not keep a promise"),
+            tr!("invariant-violated"),
             why,
-            tr!("keep the folders and the logs of its nodes, and report it with them"),
+            tr!("invariant-violated-remedy"),
         )
     }
 }

@@ -1,7 +1,7 @@
 //! Labels for states, kinds and reasons.
 
 pub(crate) use client::labels::site_state;
-use language::{fixed, in_context, text, tr};
+use language::{fixed, text, tr};
 use proto::stored::v1 as stored;
 use serde::Serialize;
 use stored::{Channel, Medium, NodeRole, OfferEnd, Outcome, Role, SiteChoice, Strategy};
@@ -70,11 +70,11 @@ impl NotReady {
     /// Returns the human-readable text.
     pub(crate) fn words(&self) -> String {
         match (self.kind, &self.said) {
-            ("logged-in", _) => tr!("just logged in").into(),
-            ("rona", _) => tr!("let a call ring").into(),
-            ("phone-off", _) => tr!("the phone is off").into(),
-            ("other-call", _) => tr!("on another call").into(),
-            ("supervisor", Some(said)) => tr!("{said} (supervisor)", said),
+            ("logged-in", _) => tr!("not-ready-logged-in-detail").into(),
+            ("rona", _) => tr!("not-ready-missed-call").into(),
+            ("phone-off", _) => tr!("not-ready-phone-off-detail").into(),
+            ("other-call", _) => tr!("not-ready-other-call-detail").into(),
+            ("supervisor", Some(said)) => tr!("not-ready-by-supervisor", said),
             (_, Some(said)) => said.clone(),
             (kind, None) => fixed(kind).into(),
         }
@@ -84,29 +84,23 @@ impl NotReady {
 /// Returns the machine-readable and human-readable labels for an outcome.
 pub(crate) fn outcome(outcome: Outcome) -> (&'static str, &'static str) {
     match outcome {
-        Outcome::Handled => ("handled", tr!("handled")),
-        Outcome::Abandoned => ("abandoned", tr!("the customer left before an answer")),
-        Outcome::WaitedTooLong => ("waited-too-long", tr!("turned away after waiting too long")),
-        Outcome::TurnedAwayClosed => {
-            ("turned-away-closed", tr!("turned away, the queue was closed"))
-        }
-        Outcome::TurnedAwayFull => ("turned-away-full", tr!("turned away, the queue was full")),
-        Outcome::Flushed => ("flushed", tr!("turned away when the queue closed")),
-        Outcome::LostIngress => ("lost-ingress", tr!("its ingress did not come back in time")),
-        Outcome::Orphaned => ("orphaned", tr!("its agent or ingress was gone for too long")),
-        Outcome::Removed => ("removed", tr!("a supervisor removed it")),
-        Outcome::ConsultOver => {
-            ("consult-over", tr!("the contact it was a consultation for ended first"))
-        }
-        Outcome::Cut => ("cut", tr!("a drain cut it")),
-        Outcome::Unreached => ("unreached", tr!("called, and not reached")),
-        Outcome::NoAnswer => ("no-answer", tr!("an agent called, and the customer did not answer")),
-        Outcome::Busy => ("busy", tr!("an agent called, and the customer was busy")),
-        Outcome::WrongNumber => ("wrong-number", tr!("an agent called a number that is wrong")),
-        Outcome::PassedOut => ("passed-out", tr!("passed on to a number outside")),
-        Outcome::Withdrawn => {
-            ("withdrawn", tr!("the customer did not want to be called back any more"))
-        }
+        Outcome::Handled => ("handled", tr!("outcome-handled")),
+        Outcome::Abandoned => ("abandoned", tr!("outcome-abandoned-detail")),
+        Outcome::WaitedTooLong => ("waited-too-long", tr!("outcome-waited-too-long-detail")),
+        Outcome::TurnedAwayClosed => ("turned-away-closed", tr!("outcome-queue-closed-detail")),
+        Outcome::TurnedAwayFull => ("turned-away-full", tr!("outcome-queue-full-detail")),
+        Outcome::Flushed => ("flushed", tr!("outcome-flushed-detail")),
+        Outcome::LostIngress => ("lost-ingress", tr!("outcome-lost-ingress-detail")),
+        Outcome::Orphaned => ("orphaned", tr!("outcome-orphaned-detail")),
+        Outcome::Removed => ("removed", tr!("outcome-removed-detail")),
+        Outcome::ConsultOver => ("consult-over", tr!("outcome-consult-over-detail")),
+        Outcome::Cut => ("cut", tr!("outcome-cut-detail")),
+        Outcome::Unreached => ("unreached", tr!("outcome-unreached-detail")),
+        Outcome::NoAnswer => ("no-answer", tr!("outcome-no-answer-detail")),
+        Outcome::Busy => ("busy", tr!("outcome-busy-detail")),
+        Outcome::WrongNumber => ("wrong-number", tr!("outcome-wrong-number-detail")),
+        Outcome::PassedOut => ("passed-out", tr!("contact-event-transferred-external")),
+        Outcome::Withdrawn => ("withdrawn", tr!("outcome-withdrawn-detail")),
         Outcome::Unspecified => (UNKNOWN, fixed(UNKNOWN)),
     }
 }
@@ -114,15 +108,15 @@ pub(crate) fn outcome(outcome: Outcome) -> (&'static str, &'static str) {
 /// Returns the machine-readable and human-readable labels for how an offer ended.
 pub(crate) fn offer_end(end: OfferEnd) -> (&'static str, &'static str) {
     match end {
-        OfferEnd::Declined => ("declined", tr!("declined")),
-        OfferEnd::Rona => ("rona", tr!("rang in vain")),
-        OfferEnd::AgentLost => ("agent-lost", tr!("the agent was gone")),
-        OfferEnd::BridgeFailed => ("bridge-failed", tr!("the two could not be connected")),
-        OfferEnd::BridgeTimeout => ("bridge-timeout", tr!("the two were not connected in time")),
-        OfferEnd::Abandoned => ("abandoned", tr!("the customer left")),
-        OfferEnd::IngressLost => ("ingress-lost", tr!("its ingress was gone")),
-        OfferEnd::Withdrawn => ("withdrawn", tr!("taken back")),
-        OfferEnd::Transferred => ("transferred", tr!("answered, and passed on")),
+        OfferEnd::Declined => ("declined", tr!("offer-end-declined")),
+        OfferEnd::Rona => ("rona", tr!("offer-end-missed")),
+        OfferEnd::AgentLost => ("agent-lost", tr!("offer-end-agent-lost")),
+        OfferEnd::BridgeFailed => ("bridge-failed", tr!("offer-end-bridge-failed")),
+        OfferEnd::BridgeTimeout => ("bridge-timeout", tr!("offer-end-bridge-timeout")),
+        OfferEnd::Abandoned => ("abandoned", tr!("offer-end-abandoned")),
+        OfferEnd::IngressLost => ("ingress-lost", tr!("offer-end-ingress-lost")),
+        OfferEnd::Withdrawn => ("withdrawn", tr!("offer-end-withdrawn")),
+        OfferEnd::Transferred => ("transferred", tr!("offer-end-transferred")),
         OfferEnd::Unspecified => (UNKNOWN, fixed(UNKNOWN)),
     }
 }
@@ -130,11 +124,11 @@ pub(crate) fn offer_end(end: OfferEnd) -> (&'static str, &'static str) {
 /// Returns the machine-readable and human-readable labels for how a site was chosen.
 pub(crate) fn site_choice(choice: SiteChoice) -> (&'static str, &'static str) {
     match choice {
-        SiteChoice::Any => ("any", tr!("any site would do")),
-        SiteChoice::Local => ("local", tr!("at the contact's own site")),
-        SiteChoice::Spilled => ("spilled", tr!("at another site, for its own had its time")),
-        SiteChoice::Share => ("share", tr!("at the site furthest behind its share")),
-        SiteChoice::FreeCapacity => ("free-capacity", tr!("at the site with the most free agents")),
+        SiteChoice::Any => ("any", tr!("site-choice-any")),
+        SiteChoice::Local => ("local", tr!("site-choice-local")),
+        SiteChoice::Spilled => ("spilled", tr!("site-choice-spilled")),
+        SiteChoice::Share => ("share", tr!("site-choice-share")),
+        SiteChoice::FreeCapacity => ("free-capacity", tr!("site-choice-free-capacity")),
         SiteChoice::Unspecified => (UNKNOWN, fixed(UNKNOWN)),
     }
 }
@@ -163,20 +157,22 @@ pub(crate) fn node_role(role: NodeRole) -> &'static str {
 /// agents are excluded.
 pub(crate) fn short_rule(rule: &str, about: &str) -> String {
     match rule {
-        "offline" => tr!("offline").into(),
-        "unreachable" if !about.is_empty() => tr!("unreachable in {site}", site = about),
-        "unreachable" => tr!("unreachable").into(),
-        "not-ready" => in_context("several: not ready").into(),
-        "busy" => in_context("several: busy").into(),
-        "site-out-of-service" if !about.is_empty() => tr!("in {site} out of service", site = about),
-        "site-out-of-service" => tr!("in a city out of service").into(),
-        "waits-for-another" => tr!("not {about}, whom it waits for", about),
-        "site-unreachable" => tr!("in {about} out of reach", about),
-        "site-not-allowed" => tr!("in another city").into(),
-        "queue-not-served" => tr!("not of this queue").into(),
-        "skill-missing" => tr!("without {about}", about),
-        "medium-not-taken" | "medium-closed" => tr!("closed for its kind").into(),
-        "cooling-down" => tr!("who passed it on").into(),
+        "offline" => tr!("state-offline").into(),
+        "unreachable" if !about.is_empty() => tr!("exclusion-short-unreachable-at", site = about),
+        "unreachable" => tr!("state-unreachable").into(),
+        "not-ready" => tr!("exclusion-short-not-ready").into(),
+        "busy" => tr!("exclusion-short-busy").into(),
+        "site-out-of-service" if !about.is_empty() => {
+            tr!("exclusion-short-out-of-service-at", site = about)
+        }
+        "site-out-of-service" => tr!("exclusion-short-out-of-service").into(),
+        "waits-for-another" => tr!("exclusion-short-other-agent", about),
+        "site-unreachable" => tr!("exclusion-short-site-unreachable", about),
+        "site-not-allowed" => tr!("exclusion-short-other-site").into(),
+        "queue-not-served" => tr!("exclusion-short-other-queue").into(),
+        "skill-missing" => tr!("exclusion-short-skill-missing", about),
+        "medium-not-taken" | "medium-closed" => tr!("exclusion-short-channel").into(),
+        "cooling-down" => tr!("exclusion-short-cooling-down").into(),
         other => text(other).into_owned(),
     }
 }
@@ -185,22 +181,22 @@ pub(crate) fn short_rule(rule: &str, about: &str) -> String {
 /// `21 are not logged in`.
 pub(crate) fn rule(rule: &str, about: &str) -> String {
     match rule {
-        "offline" => tr!("not logged in").into(),
-        "unreachable" => tr!("session lost").into(),
-        "not-ready" => in_context("several: not ready").into(),
-        "site-out-of-service" => tr!("at a site that gets no offers now").into(),
-        "waits-for-another" => tr!("not the one it waits for, {about}", about),
+        "offline" => tr!("exclusion-offline").into(),
+        "unreachable" => tr!("exclusion-session-lost").into(),
+        "not-ready" => tr!("exclusion-short-not-ready").into(),
+        "site-out-of-service" => tr!("exclusion-site-out-of-service").into(),
+        "waits-for-another" => tr!("exclusion-other-agent", about),
         "site-unreachable" => {
-            tr!("at {about}, whose phones cannot be reached from here now", about)
+            tr!("exclusion-site-unreachable", about)
         }
-        "site-not-allowed" => tr!("at a site that may not take it in this step, or not yet").into(),
-        "queue-not-served" => tr!("serving neither this queue nor one that may help").into(),
-        "skill-missing" => tr!("without the skill {about}, or with too little of it", about),
-        "medium-not-taken" => tr!("taking none of its kind").into(),
-        "medium-closed" => tr!("closed for its kind, after one that rang in vain").into(),
-        "busy" => tr!("with as much as they can handle at once").into(),
-        "cooling-down" => tr!("who did not take it a short while ago").into(),
-        "none" => tr!("who could take it: it is about to be offered").into(),
+        "site-not-allowed" => tr!("exclusion-site-not-allowed").into(),
+        "queue-not-served" => tr!("exclusion-queue-not-served").into(),
+        "skill-missing" => tr!("exclusion-skill-missing", about),
+        "medium-not-taken" => tr!("exclusion-channel-not-taken").into(),
+        "medium-closed" => tr!("exclusion-channel-closed").into(),
+        "busy" => tr!("exclusion-at-capacity").into(),
+        "cooling-down" => tr!("exclusion-cooling-down").into(),
+        "none" => tr!("exclusion-none").into(),
         // A rule introduced by a later release.
         other if about.is_empty() => other.into(),
         other => format!("{other} ({about})"),

@@ -90,17 +90,17 @@ pub fn run(cli: Cli, out: &mut impl Write, err: &mut impl Write) -> ExitCode {
 
 /// Returns the error message for a command that has no Markdown output.
 pub fn no_markdown_message() -> &'static str {
-    tr!("only `drill show` and `drill run` answer in Markdown: write -o table or -o json\n")
+    tr!("usage-markdown-unsupported")
 }
 
 /// Returns the error message for `--watch` with a mutating command.
 pub fn watch_mutation_message() -> &'static str {
-    tr!("--watch repeats what changes nothing: look at the plan with --dry-run\n")
+    tr!("usage-watch-read-only")
 }
 
 /// Returns the error message for `--watch` with a command that does not query a cluster.
 pub fn watch_offline_message() -> &'static str {
-    tr!("--watch repeats what a cluster is asked, and this asks none\n")
+    tr!("usage-watch-needs-cluster")
 }
 
 /// Reports a usage error in a command line that parsed successfully.

@@ -184,11 +184,7 @@ fn parse_endpoint(text: &str) -> Result<String, String> {
             && !host.contains(['/', '@', ' '])
             && port.parse::<u16>().is_ok_and(|port| port > 0)
     });
-    if proper {
-        Ok(text.to_owned())
-    } else {
-        Err(tr!("write HOST:PORT, such as `kyiv-1.example:7400` or `[fd00::3]:7400`").into())
-    }
+    if proper { Ok(text.to_owned()) } else { Err(tr!("value-endpoint-invalid").into()) }
 }
 
 fn parse_zone(text: &str) -> Result<Zone, String> {
@@ -202,7 +198,7 @@ fn parse_timeout(text: &str) -> Result<Duration, String> {
     if (Duration::from_millis(100)..=Duration::from_secs(3_600)).contains(&duration) {
         Ok(duration)
     } else {
-        Err(tr!("write 100ms to 1h").into())
+        Err(tr!("value-timeout-range").into())
     }
 }
 
@@ -210,7 +206,7 @@ fn parse_pause(text: &str) -> Result<Duration, String> {
     let span: Option<crate::centre_file::Duration> = text.parse().ok();
     span.map(|span| Duration::from_millis(span.0.0))
         .filter(|pause| (Duration::from_millis(250)..=Duration::from_secs(3_600)).contains(pause))
-        .ok_or_else(|| tr!("write 250ms to 1h, or --watch at the end of the line").into())
+        .ok_or_else(|| tr!("value-watch-range").into())
 }
 
 #[cfg(test)]

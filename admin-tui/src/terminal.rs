@@ -54,7 +54,7 @@ pub(crate) trait Terminal {
 
     /// Shows `text` and asks a yes/no question. Returns `true` for yes.
     fn confirm(&mut self, text: &str, question: &str) -> io::Result<bool> {
-        Ok(is_yes(&self.ask(text, &tr!("{question} [y/N]", question))?))
+        Ok(is_yes(&self.ask(text, &tr!("prompt-yes-no", question))?))
     }
 
     /// Prints a line, even when non-interactive.
@@ -110,7 +110,7 @@ impl Terminal for StandardTerminal {
         if all >= PROGRESS_STEPS_MIN && err.is_terminal() && !is_dumb() {
             let end = if done == all { "\n" } else { "" };
             // Fails only if stderr is closed.
-            let _ = write!(err, "\r{}{end}", tr!("{done} of {all}", done, all))
+            let _ = write!(err, "\r{}{end}", tr!("console-audit-done-of-all", done, all))
                 .and_then(|()| err.flush());
         }
     }
@@ -120,7 +120,7 @@ impl Terminal for StandardTerminal {
 /// including the Ukrainian `т`, which shares a key with `n`.
 fn is_yes(answer: &str) -> bool {
     let answer = answer.trim().to_lowercase();
-    ["y", "yes", tr!("yes")].contains(&answer.as_str())
+    ["y", "yes", tr!("word-yes")].contains(&answer.as_str())
 }
 
 #[cfg(test)]

@@ -22,16 +22,16 @@ pub fn usage_error(mut command: clap::Command, kind: ErrorKind, words: &str) -> 
 /// Returns the full error text: message, tips and usage.
 pub(crate) fn text(error: &clap::Error) -> String {
     let Some(said) = said(error) else { return error.render().to_string() };
-    let mut text = tr!("error: {what}", what = said);
+    let mut text = tr!("usage-error", what = said);
     if let Some(ContextValue::StyledStr(usage)) = error.get(ContextKind::Usage) {
         let usage = usage.to_string();
         text += &format!(
             "\n\n{}{}",
-            tr!("Usage:"),
+            tr!("usage-heading"),
             usage.strip_prefix(USAGE_HEADING).unwrap_or(&usage)
         );
     }
-    text + "\n\n" + tr!("For more information, try '--help'.") + "\n"
+    text + "\n\n" + tr!("usage-more-information") + "\n"
 }
 
 /// Returns the localised message and tips, or `None` in English or if only clap can render the
@@ -43,7 +43,7 @@ pub(crate) fn said(error: &clap::Error) -> Option<String> {
     let mut said = what(error)?;
     for (at, tip) in tips(error).into_iter().enumerate() {
         said += if at == 0 { "\n\n  " } else { "\n  " };
-        said += &tr!("tip: {tip}", tip);
+        said += &tr!("usage-tip", tip);
     }
     Some(said)
 }
@@ -58,63 +58,54 @@ fn what(error: &clap::Error) -> Option<String> {
     let command = || first(ContextKind::InvalidSubcommand);
     let what = match error.kind() {
         ErrorKind::UnknownArgument => {
-            tr!("unexpected argument '{argument}' found", argument = argument()?)
+            tr!("usage-unexpected-argument", argument = argument()?)
         }
         ErrorKind::InvalidSubcommand => {
-            tr!("unrecognized subcommand '{command}'", command = command()?)
+            tr!("usage-unknown-subcommand", command = command()?)
         }
         ErrorKind::InvalidValue => {
             let (argument, value) = (argument()?, value()?);
             let what = match value.is_empty() {
-                true => tr!("a value is required for '{argument}' but none was supplied", argument),
-                false => tr!("invalid value '{value}' for '{argument}'", value, argument),
+                true => tr!("usage-value-required", argument),
+                false => tr!("usage-invalid-value", value, argument),
             };
             match &all(error, ContextKind::ValidValue).join(", ")[..] {
                 "" => what,
-                values => format!("{what}\n  [{}]", tr!("possible values: {values}", values)),
+                values => format!("{what}\n  [{}]", tr!("usage-possible-values", values)),
             }
         }
         ErrorKind::ValueValidation => {
             let why = received(&error.source()?.to_string()).into_owned();
             let (argument, value) = (argument()?, value()?);
-            tr!("invalid value '{value}' for '{argument}': {why}", value, argument, why)
+            tr!("usage-invalid-value-reason", value, argument, why)
         }
         ErrorKind::TooManyValues => {
             let (argument, value) = (argument()?, value()?);
-            tr!(
-                "unexpected value '{value}' for '{argument}' found; no more were expected",
-                value,
-                argument
-            )
+            tr!("usage-unexpected-value", value, argument)
         }
         ErrorKind::ArgumentConflict => {
             let (argument, others) = (argument()?, all(error, ContextKind::PriorArg));
             match others {
                 [] => return None,
                 [other] if other == argument => {
-                    tr!("the argument '{argument}' cannot be used multiple times", argument)
+                    tr!("usage-argument-repeated", argument)
                 }
                 others => {
                     let others = others.join(", ");
-                    tr!("the argument '{argument}' cannot be used with: {others}", argument, others)
+                    tr!("usage-argument-conflict", argument, others)
                 }
             }
         }
         ErrorKind::MissingRequiredArgument => {
             let missing = all(error, ContextKind::InvalidArg).join("\n  ");
-            format!("{}\n  {missing}", tr!("the following required arguments were not provided:"))
+            format!("{}\n  {missing}", tr!("usage-arguments-missing"))
         }
         ErrorKind::MissingSubcommand => {
-            let what = tr!(
-                "'{command}' requires a subcommand but one was not provided",
-                command = command()?
-            );
+            let what = tr!("usage-subcommand-required", command = command()?);
             let commands = all(error, ContextKind::ValidSubcommand).join(", ");
-            format!("{what}\n  [{}]", tr!("subcommands: {commands}", commands))
+            format!("{what}\n  [{}]", tr!("usage-subcommands", commands))
         }
-        ErrorKind::InvalidUtf8 => {
-            tr!("invalid UTF-8 was detected in one or more arguments").to_owned()
-        }
+        ErrorKind::InvalidUtf8 => tr!("usage-invalid-utf8").to_owned(),
         _ => return None,
     };
     Some(what)
@@ -125,8 +116,7 @@ fn tips(error: &clap::Error) -> Vec<String> {
         [ContextKind::SuggestedSubcommand, ContextKind::SuggestedArg, ContextKind::SuggestedValue];
     let similar = similar.into_iter().map(|kind| all(error, kind).join(", "));
     let similar = similar.filter(|names| !names.is_empty());
-    let mut tips: Vec<_> =
-        similar.map(|names| tr!("a similar one exists: {names}", names)).collect();
+    let mut tips: Vec<_> = similar.map(|names| tr!("usage-did-you-mean", names)).collect();
     if let Some(ContextValue::StyledStrs(others)) = error.get(ContextKind::Suggested) {
         // clap provides these only as complete sentences.
         tips.extend(others.iter().map(|tip| received(&tip.to_string()).into_owned()));
@@ -217,7 +207,7 @@ mod tests {
         ] {
             for language in [Language::Ukrainian, Language::Russian] {
                 let text = printed(language, &format!("quorumcall {line}"));
-                let told = text.split(tr!("Usage:")).next().expect("a part");
+                let told = text.split(tr!("usage-heading")).next().expect("a part");
                 for name in names {
                     assert!(told.contains(name), "{line}: {text}");
                 }

@@ -18,7 +18,7 @@ pub(crate) fn parse_span(text: &str) -> Result<Millis, String> {
     if (Millis::seconds(1)..=acd::limits::DURATION_MAX).contains(&span) {
         Ok(span)
     } else {
-        Err(tr!("write 1s to 400d").into())
+        Err(tr!("value-duration-range").into())
     }
 }
 
@@ -29,16 +29,14 @@ pub(crate) fn parse_reason(text: &str) -> Result<Label, String> {
 /// Parses a node's peer address.
 pub(crate) fn parse_node_address(text: &str) -> Result<Address, String> {
     if text.starts_with("0.0.0.0:") || text.starts_with("[::]:") {
-        return Err(
-            tr!("it means all addresses of a machine; write one that others can reach").into()
-        );
+        return Err(tr!("value-address-wildcard").into());
     }
     Address::new(text).map_err(|why| why.to_string())
 }
 
 /// Returns a description of the slug format, for error messages.
 pub(crate) fn slug() -> &'static str {
-    tr!("write a-z, 0-9, '.', '_' and '-', at most 63, beginning with a letter or digit")
+    tr!("value-id-invalid")
 }
 
 pub(crate) fn parse_site(text: &str) -> Result<SiteId, String> {
@@ -54,7 +52,7 @@ pub(crate) fn parse_context(text: &str) -> Result<String, String> {
 
 pub(crate) fn parse_role(text: &str) -> Result<NodeRole, String> {
     let found = NodeRole::ALL.into_iter().find(|role| role.word() == text);
-    found.ok_or_else(|| tr!("it is voter, learner or witness").into())
+    found.ok_or_else(|| tr!("value-node-role-invalid").into())
 }
 
 pub(crate) fn parse_ttl(text: &str) -> Result<Millis, String> {
@@ -64,7 +62,7 @@ pub(crate) fn parse_ttl(text: &str) -> Result<Millis, String> {
     if (Millis::seconds(1)..=acd::limits::TOKEN_TTL_MAX).contains(&ttl) {
         Ok(ttl)
     } else {
-        Err(tr!("write 1s to 7d").into())
+        Err(tr!("value-token-ttl-range").into())
     }
 }
 
@@ -80,7 +78,7 @@ fn parse_enum<T: Copy + TryFrom<i32>>(
         }
         words.push(word(one));
     }
-    Err(tr!("it is one of: {words}", words = words.join(", ")))
+    Err(tr!("value-not-one-of", words = words.join(", ")))
 }
 
 pub(crate) fn parse_channel(text: &str) -> Result<stored::Channel, String> {
@@ -100,7 +98,7 @@ pub(crate) fn parse_counted_as(text: &str) -> Result<CountedAs, String> {
 pub(crate) fn parse_customer(text: &str) -> Result<String, String> {
     let max = acd::limits::CUSTOMER_BYTES_MAX;
     let fits = (1..=max).contains(&text.len()) && !text.chars().any(char::is_control);
-    fits.then(|| text.to_owned()).ok_or_else(|| tr!("write 1 to {max} bytes", max))
+    fits.then(|| text.to_owned()).ok_or_else(|| tr!("value-length-range", max))
 }
 
 pub(crate) fn parse_queue(text: &str) -> Result<QueueId, String> {
@@ -116,11 +114,11 @@ pub(crate) fn parse_agent(text: &str) -> Result<AgentId, String> {
 }
 
 pub(crate) fn parse_phone(text: &str) -> Result<PhoneName, String> {
-    let form = tr!("write 1 to 64 of A-Z, a-z, 0-9, '.', '_', '-', '+', '*' and '#'");
+    let form = tr!("value-phone-name-invalid");
     PhoneName::new(text).map_err(|why| format!("{why}: {form}"))
 }
 
 pub(crate) fn parse_contact(text: &str) -> Result<ContactId, String> {
-    let form = tr!("write 1 to 128 printable ASCII characters");
+    let form = tr!("value-printable-ascii-invalid");
     ContactId::new(text).map_err(|why| format!("{why}: {form}"))
 }

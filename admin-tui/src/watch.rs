@@ -51,9 +51,9 @@ pub(crate) fn watch(
     let system = |error: io::Error| {
         Failure::new(
             ErrorCode::System,
-            tr!("nothing is watched"),
-            tr!("the system gives this program no threads or signals: {error}", error),
-            tr!("check the limits of your user (`ulimit -a`)"),
+            tr!("watch-start-failed"),
+            tr!("watch-start-failed-cause", error),
+            tr!("thread-spawn-failed-remedy"),
         )
     };
     let runtime =
@@ -85,9 +85,9 @@ pub(crate) fn watch(
                 shown => shown.map_err(|error| {
                     Failure::new(
                         ErrorCode::Output,
-                        tr!("the answer could not be written"),
+                        tr!("output-write-failed"),
                         error.to_string(),
-                        tr!("look at where standard output goes, and run the command again"),
+                        tr!("output-write-failed-remedy"),
                     )
                 })?,
             }
@@ -198,10 +198,7 @@ impl WatchView {
         // Reserve the last row for the cursor, and one for the hidden line count.
         let room = (rows - 1).saturating_sub(trouble.len());
         let more = match text.len() > room {
-            true => Some(tr!(
-                "… {hidden} more line" | "… {hidden} more lines",
-                hidden = text.len() - room.saturating_sub(1)
-            )),
+            true => Some(tr!("watch-more-lines", hidden = text.len() - room.saturating_sub(1))),
             false => None,
         };
         let shown = if more.is_some() { room.saturating_sub(1) } else { text.len() };

@@ -80,7 +80,7 @@ fn malformed(what: &'static str) -> IdentityError {
 }
 
 impl Identity {
-    /// Loads an identity file, as written by `quorumcall-node found` and `issue`.
+    /// Loads an identity file, as written by `quorumcall-node bootstrap` and `issue`.
     pub fn load(path: &Path) -> Result<Self, IdentityError> {
         let mut identity = Self::parse(&read_private(path)?)?;
         identity.known = Arc::new(known_nodes::read(path, &identity.cluster).into());

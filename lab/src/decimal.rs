@@ -14,13 +14,13 @@ pub(crate) fn decimal(number: String) -> String {
 pub(crate) fn percent(share: Option<f64>, digits: usize) -> String {
     match share {
         Some(share) => decimal(format!("{:.digits$} %", share * 100.0)),
-        None => tr!("no data").to_owned(),
+        None => tr!("value-no-data").to_owned(),
     }
 }
 
 pub(crate) fn seconds(value: Option<f64>) -> String {
     match value {
-        Some(seconds) => tr!("{seconds} s", seconds = decimal(format!("{seconds:.2}"))),
-        None => tr!("no data").to_owned(),
+        Some(seconds) => tr!("unit-decimal-seconds", seconds = decimal(format!("{seconds:.2}"))),
+        None => tr!("value-no-data").to_owned(),
     }
 }

@@ -52,9 +52,7 @@ impl Advice {
         let drilled = drilled.filter(|(site, _)| is_out && *site == object);
         let Some((_, drill)) = drilled else { return Self::on(alarm) };
         Some(Self {
-            meaning: tr!(
-                "A drill keeps the city out on purpose. Its nodes come back by themselves."
-            ),
+            meaning: tr!("advice-drill"),
             line: format!("drill show {drill}"),
             otherwise: None,
         })
@@ -64,7 +62,12 @@ impl Advice {
     pub fn text(&self) -> String {
         let lines = [Some(&self.line), self.otherwise.as_ref()].into_iter().flatten();
         let lines: String = lines.map(|line| format!("  quorumcall {line}\n")).collect();
-        format!("{}\n\n{}\n{}", self.meaning, tr!("Begin with:"), lines.replace(" _\n", " …\n"))
+        format!(
+            "{}\n\n{}\n{}",
+            self.meaning,
+            tr!("advice-first-steps"),
+            lines.replace(" _\n", " …\n")
+        )
     }
 }
 
@@ -73,153 +76,37 @@ type AlarmExplanation = fn() -> &'static str;
 
 /// The explanations of all alarm kinds.
 const ALARM_EXPLANATIONS: &[(&[&str], AlarmExplanation)] = &[
-    (&["no-quorum"], || {
-        tr!(
-            "This node reaches no leader with a quorum, so it routes nothing and its figures and other \
-             alarms are frozen. Start the stopped nodes or repair the network. Do not wipe any node."
-        )
-    }),
-    (&["site-lost"], || {
-        tr!(
-            "No node there answers. Callers keep their places, and its agents can work in other cities. \
-             Start its nodes: it comes back by itself, or when you return it."
-        )
-    }),
-    (&["island"], || {
-        tr!(
-            "The city is cut off from the majority and serves its own callers. It hands them back when the \
-             line is mended. If it is gone for good, declare it lost, so that its calls are given up."
-        )
-    }),
-    (&["site-silent"], || {
-        tr!(
-            "No node there answers at present. If it comes and goes, its line is bad: declare it lost, so \
-             that its agents can work in other cities."
-        )
-    }),
-    (&["site-returning-by-hand"], || {
-        tr!("Its nodes are back and know everything. It gets work as soon as you return it.")
-    }),
-    (&["drain-expired"], || {
-        tr!(
-            "Its drain was to end by itself, and the city was not well then. It gets work as soon as you \
-             return it."
-        )
-    }),
-    (&["node-silent"], || {
-        tr!(
-            "The node does not answer, and others of its city do. Start it on its machine: `systemctl \
-             start quorumcall-node`."
-        )
-    }),
-    (&["node-unreachable"], || {
-        tr!(
-            "The node calls others, and none of them gets through to it. Open its port in every firewall and \
-             NAT on the way, or tell the others where they reach it."
-        )
-    }),
-    (&["address-differs"], || {
-        tr!(
-            "The others call the node elsewhere than its node.toml says. Tell them where it is now, or correct \
-             that file and restart it."
-        )
-    }),
-    (&["profile-too-fast"], || {
-        tr!(
-            "Its line is slower than the profile allows, so it falls behind. Choose a slower profile in the \
-             node.toml of every node, and restart one after the other."
-        )
-    }),
-    (&["clock-off"], || {
-        tr!(
-            "The clock of its machine is wrong, so the node does not lead. Repair the time service there."
-        )
-    }),
-    (&["disk-full"], || {
-        tr!(
-            "Once the disk is full, the node ends. Remove what else is on it, or keep records for a \
-             shorter time."
-        )
-    }),
-    (&["disk-went-back"], || {
-        tr!(
-            "The node started with an older disk than it had, and counts as lost until it has caught up. \
-             Restart and drain nothing until then."
-        )
-    }),
-    (&["disk-runs-twice"], || {
-        tr!(
-            "The folder of the node was copied, and both run. Stop the copy, and delete its folder."
-        )
-    }),
-    (&["certificate-ends"], || {
-        tr!(
-            "The others refuse the node once its certificate has ended. Its log says why it gets no new \
-             one."
-        )
-    }),
-    (&["certificate-expires"], || {
-        tr!(
-            "Nodes reject an expired certificate. Gateways renew theirs at feature level 5 while a voter \
-             holds the CA key; their log says why a renewal fails. Otherwise install a new identity, \
-             reload its service, and revoke the old serial number."
-        )
-    }),
-    (&["https-certificate-expires"], || {
-        tr!(
-            "Browsers and integrations reject an expired HTTPS certificate. Replace the files named in \
-             gateway.toml; the gateway needs no restart."
-        )
-    }),
+    (&["no-quorum"], || tr!("advice-no-quorum")),
+    (&["site-lost"], || tr!("advice-site-lost")),
+    (&["island"], || tr!("advice-island")),
+    (&["site-silent"], || tr!("advice-site-unreachable")),
+    (&["site-returning-by-hand"], || tr!("advice-site-returning")),
+    (&["drain-expired"], || tr!("advice-drain-expired")),
+    (&["node-silent"], || tr!("advice-node-unreachable")),
+    (&["node-unreachable"], || tr!("advice-node-inbound-blocked")),
+    (&["address-differs"], || tr!("advice-node-address-mismatch")),
+    (&["profile-too-fast"], || tr!("advice-node-high-latency")),
+    (&["clock-off"], || tr!("advice-clock-skew")),
+    (&["disk-full"], || tr!("advice-disk-full")),
+    (&["disk-went-back"], || tr!("advice-disk-rollback")),
+    (&["disk-runs-twice"], || tr!("advice-node-cloned")),
+    (&["certificate-ends"], || tr!("advice-node-certificate")),
+    (&["certificate-expires"], || tr!("advice-client-certificate")),
+    (&["https-certificate-expires"], || tr!("advice-https-certificate")),
     (&["api-key-expires", "ssh-key-expires", "credentials-expire"], || {
-        tr!("An expired credential no longer works. Issue a new one, then revoke the old one.")
+        tr!("advice-credential-expiry")
     }),
-    (&["ca-certificate-expires"], || {
-        tr!(
-            "The first identities of the cluster expire with its CA certificate. Take a backup, and \
-             restore it with a new CA as docs/recovery.md describes."
-        )
-    }),
-    (&["connector-gone"], || {
-        tr!("Nobody takes new calls at the Asterisk there. Start its connector: `systemctl start \
-             quorumcall-gateway`.")
-    }),
-    (&["no-spare-city"], || {
-        tr!(
-            "If this city is lost, everything stops. Start the nodes that are silent, or add some in \
-             other cities."
-        )
-    }),
+    (&["ca-certificate-expires"], || tr!("advice-ca-certificate")),
+    (&["connector-gone"], || tr!("advice-connector-down")),
+    (&["no-spare-city"], || tr!("advice-no-site-redundancy")),
     (&["calendar-ends", "calendar-outdated", "days-end", "days-outdated"], || {
-        tr!("The cluster cannot extend these times by itself. Apply the centre file again.")
+        tr!("advice-schedule-expiring")
     }),
-    (&["webhook-behind"], || {
-        tr!(
-            "Its receiver takes no events. They are kept for three days, and sent in order once it takes \
-             them."
-        )
-    }),
-    (&["webhook-missed"], || {
-        tr!("Its receiver did not take some events for three days. They are not sent again.")
-    }),
-    (&["queue-unserved"], || {
-        tr!(
-            "Customers wait, and no agent who may take them is on duty. It ends as soon as one is: get \
-             agents back from their breaks, or move some there."
-        )
-    }),
-    (&["queue-behind"], || {
-        tr!(
-            "Too few customers are answered in time. It ends once the last minutes are well: get agents \
-             back from their breaks, or move some there."
-        )
-    }),
-    (&["queue-waiting"], || {
-        tr!(
-            "Somebody waits ten times as long as they should. Perhaps nobody has the skills, or all who \
-             have them are on a break."
-        )
-    }),
+    (&["webhook-behind"], || tr!("advice-webhook-behind")),
+    (&["webhook-missed"], || tr!("advice-webhook-missed-events")),
+    (&["queue-unserved"], || tr!("advice-queue-unserved")),
+    (&["queue-behind"], || tr!("advice-queue-below-target")),
+    (&["queue-waiting"], || tr!("advice-queue-long-wait")),
 ];
 
 /// Returns the suggested first command, and the alternative for a queue with no agent on a break.

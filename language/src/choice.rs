@@ -32,7 +32,7 @@ pub fn set_language_from_args(line: &[OsString]) {
 ///
 /// Returns a message that lists the valid values.
 pub fn parse_language(text: &str) -> Result<Language, String> {
-    Language::parse(text).ok_or_else(|| tr!("write en, uk or ru").into())
+    Language::parse(text).ok_or_else(|| tr!("language-invalid-choice").into())
 }
 
 /// Returns the language specified anywhere on a command line, and whether JSON output is requested.

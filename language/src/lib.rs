@@ -1,24 +1,29 @@
 //! Localisation of Quorumcall's user-facing text.
 //!
-//! The English text is written inline, so that the code shows what is printed:
+//! Messages are [Fluent](https://projectfluent.org) files in `texts/`, one directory per language.
+//! Code refers to a message by its stable id, so rewording English keeps the translations:
 //!
 //! ```
 //! use language::{Language, tr};
 //!
-//! let (count, site) = (3_u64, "Львів");
-//! let text = || tr!("{count} contact waits in {site}" | "{count} contacts wait in {site}", count, site);
-//! assert_eq!(text(), "3 contacts wait in Львів");
-//! assert_eq!(Language::English.within(|| tr!("no queues")), "no queues");
+//! let agents = |count: u64| tr!("agent-count", count);
+//! assert_eq!(agents(3), "3 agents");
+//! assert_eq!(Language::Ukrainian.within(|| agents(3)), "3 оператори");
 //! ```
 //!
-//! Translations are [Fluent](https://projectfluent.org) files in `texts/`. The web app reads only
-//! `pages.ftl`, and `quorumcall explain` prints `errors.md`. A message's id is its hyphenated
-//! English text ([`id`]), using the plural form if there is one: `no-queues = немає черг`. A text
-//! without a translation stays English, and the test `every_text_is_translated` reports it.
+//! Text that is available only as English is mapped to its id through `texts/en`:
 //!
-//! [`refusal`] formats a rejection from its code and values. [`received`] translates the
-//! English-only text that nodes produce, and [`quoted`] handles text that may come from a library.
-//! [`Advice`] explains alarms.
+//! | Text | Function | Files |
+//! |---|---|---|
+//! | Column headers, states, command-line help | [`fixed`], [`text`] | `labels`, `help` |
+//! | Rejections | [`refusal()`] | `rejections` |
+//! | Alarms; errors of nodes and libraries | [`received()`], [`quoted`] | `alarms`, `received`, `system` |
+//!
+//! In those files, a `.released` attribute holds a wording that a release stored or still sends,
+//! or that is part of the replicated state. It is displayed in the current wording, in English too.
+//!
+//! The web app reads only `pages.ftl`, whose ids come from [`text_key`]. `quorumcall explain`
+//! prints `errors.md`, and [`Advice`] explains alarms.
 //!
 //! The crate also handles user input consistently at every entry point: [`fold`] and
 //! [`CollationKey`] compare and sort text, [`numbers`] completes telephone numbers, and
@@ -30,7 +35,10 @@ mod choice;
 mod date;
 pub mod durations;
 mod idn;
+mod key;
+mod message;
 pub mod numbers;
+mod placeholders;
 mod received;
 mod refusal;
 mod sought;
@@ -38,25 +46,23 @@ mod texts;
 mod type_errors;
 mod typist;
 mod unicode;
-mod values;
 
 use std::borrow::Cow;
 use std::cell::Cell;
 use std::sync::atomic::{AtomicU8, Ordering};
 
 pub use advice::Advice;
-pub use bundle::{Message, id, translation};
 pub use choice::{choose, parse_language, set_language_from_args};
 pub use date::date;
+pub use key::text_key;
+pub use message::Message;
 pub use received::{quoted, received};
-pub use refusal::{refusal, rejection, rejection_values};
+pub use refusal::{refusal, rejection, rejection_message, rejection_values};
 pub use sought::SearchTerm;
 pub use texts::errors;
 pub use type_errors::parser_message;
 pub use typist::ask_typist;
 pub use unicode::{CollationKey, fold};
-#[doc(hidden)] // for `tr!`
-pub use values::{counted, filled, has_exact_placeholders};
 
 /// A language.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -125,57 +131,40 @@ impl Language {
     }
 }
 
-/// Translates a static text into the current language.
-pub fn fixed(text: &'static str) -> &'static str {
-    match translation(text).map(|message| message.text()) {
-        Some(Cow::Borrowed(translated)) => translated,
-        _ => text,
-    }
+/// Translates a static English label into the current language. An unknown label is unchanged.
+pub fn fixed(english: &'static str) -> &'static str {
+    replacement(english).map_or(english, Message::text)
 }
 
-/// Translates an ambiguous word that is prefixed with its context. `key: open` has its own
-/// translation, and is `open` in English.
-pub fn in_context(text: &'static str) -> &'static str {
-    let text = fixed(text);
-    text.split_once(": ").map_or(text, |(_, word)| word)
+/// Translates an English text known only at run time, such as a description from the command-line
+/// parser. An unknown text is unchanged.
+pub fn text(english: &str) -> Cow<'_, str> {
+    replacement(english).map_or(Cow::Borrowed(english), Message::localised)
 }
 
-/// Translates a text known only at run time, such as a description from the command-line parser.
-pub fn text(text: &str) -> Cow<'_, str> {
-    translation(text).map_or(Cow::Borrowed(text), |message| message.text())
+/// Returns the message to display instead of an English text, or `None` if the text is unknown or
+/// is already the current wording in the current language.
+fn replacement(english: &str) -> Option<Message> {
+    let (message, is_released) = Message::find(english)?;
+    (is_released || Language::current() != Language::English).then_some(message)
 }
 
-/// Translates a text into the current language.
+/// Formats the message with the given id in the current language.
 ///
-/// `tr!("no queues")` yields a `&'static str`. With arguments it yields a `String`:
-/// `tr!("{site} is lost", site)` or `tr!("{site} is lost", site = row.name)`.
-///
-/// Two texts give the singular and plural: `tr!("{count} agent" | "{count} agents", count)`. The
-/// count must be the first argument and an integer.
+/// `tr!("id")` yields a `&'static str`. With arguments it yields a `String`: `tr!("id", site)` or
+/// `tr!("id", site = row.name)`. An unknown id, or a missing or unused argument, is a compile
+/// error.
 #[macro_export]
 macro_rules! tr {
     (@ $name:ident) => { $name };
     (@ $name:ident = $value:expr) => { $value };
-    (@@ $name:ident $(= $value:expr)?) => {
-        (::core::stringify!($name), &$crate::tr!(@ $name $(= $value)?) as &dyn ::core::fmt::Display)
-    };
-    ($text:literal $(,)?) => { $crate::fixed($text) };
-    ($one:literal | $many:literal, $count:ident $(= $number:expr)? $(, $name:ident $(= $value:expr)?)* $(,)?) => {{
-        const {
-            let names = &[::core::stringify!($count) $(, ::core::stringify!($name))*];
-            ::core::assert!($crate::has_exact_placeholders($one, names) && $crate::has_exact_placeholders($many, names));
-        };
-        let $count = $crate::tr!(@ $count $(= $number)?);
-        $crate::counted(
-            $one,
-            $many,
-            (::core::stringify!($count), $count),
-            &[$($crate::tr!(@@ $name $(= $value)?)),*],
-        )
-    }};
-    ($text:literal, $($name:ident $(= $value:expr)?),+ $(,)?) => {{
-        const { ::core::assert!($crate::has_exact_placeholders($text, &[$(::core::stringify!($name)),+])) };
-        $crate::filled($text, &[$($crate::tr!(@@ $name $(= $value)?)),+])
+    ($id:literal $(,)?) => { $crate::Message::text(const { $crate::Message::checked($id, &[]) }) };
+    ($id:literal, $($name:ident $(= $value:expr)?),+ $(,)?) => {{
+        let message = const { $crate::Message::checked($id, &[$(::core::stringify!($name)),+]) };
+        message.format(&[$((
+            ::core::stringify!($name),
+            &$crate::tr!(@ $name $(= $value)?) as &dyn ::core::fmt::Display,
+        )),+])
     }};
 }
 
@@ -193,7 +182,7 @@ mod tests {
 
     #[test]
     fn plurals_follow_language_rules() {
-        let agents = |count: u64| tr!("{count} agent" | "{count} agents", count);
+        let agents = |count: u64| tr!("agent-count", count);
         assert_eq!(
             Language::English.within(|| (agents(1), agents(2))),
             ("1 agent".into(), "2 agents".into())
@@ -205,19 +194,9 @@ mod tests {
     }
 
     #[test]
-    fn context_selects_translation() {
-        let both = || (fixed("open"), in_context("key: open"));
-        assert_eq!(Language::English.within(both), ("open", "open"));
-        assert_eq!(Language::Ukrainian.within(both), ("відкрито", "відкрити"));
-    }
-
-    #[test]
-    fn untranslated_text_stays_english() {
-        let site = "{ $x }";
-        Language::Russian.within(|| {
-            assert_eq!(tr!("this sentence has no translation"), "this sentence has no translation");
-            assert_eq!(tr!("nor has that of {site}", site), "nor has that of { $x }");
-        });
+    fn unknown_label_stays_english() {
+        let label = "this label has no translation";
+        assert_eq!(Language::Russian.within(|| fixed(label)), label);
         assert_eq!(Language::current(), Language::English);
     }
 }

@@ -11,22 +11,15 @@
 //! Command rejections carry their values instead ([`refusal`](crate::refusal())), and locally
 //! generated text uses [`tr!`](crate::tr).
 //!
-//! A text without values is looked up directly. Other texts are matched against known templates to
-//! recover their values: `lviv is lost: …` matches `{site} is lost: …` with `site` = `lviv`. A
-//! value may itself be such a text, and texts may be chained:
-//! `no node answered within 10s: kyiv:7400: no answer in time; lviv:7400: this node does not lead`.
-
-mod templates;
+//! A text without values is looked up directly. Other texts are matched against the current and
+//! released templates to recover their values: `node 3 is 21 entries behind` yields `node` = `3`
+//! and `count` = `21`. A value may itself be such a text, and texts may be chained with colons and
+//! semicolons.
 
 use std::borrow::Cow;
+use std::fmt::Display;
 
-use acd::alarm;
-use acd::rejection::Rejection;
-use fluent_bundle::FluentValue;
-use templates::ALL;
-
-use crate::Language;
-use crate::bundle::{id, translation};
+use crate::{Language, Message, text_key};
 
 /// Longer texts stay English, because no node produces them and matching would be slow.
 pub(super) const BYTES_MAX: usize = 4_096;
@@ -39,16 +32,9 @@ const NESTED_PLACEHOLDERS: [&str; 6] = ["error", "own", "roles", "state", "what"
 /// Other placeholders whose values may contain spaces. All remaining values are single words.
 const NAMES: [&str; 3] = ["file", "kind", "text"];
 
-/// Returns all templates that have placeholders.
-fn all() -> impl Iterator<Item = &'static str> {
-    let refusals = Rejection::sentences().map(|(_, sentence)| sentence);
-    let all = alarm::SENTENCES.iter().chain(ALL.into_iter().flatten()).copied().chain(refusals);
-    all.filter(|sentence| sentence.contains('{'))
-}
-
-/// Translates a text from a node into the current language. Unrecognised parts stay English.
+/// Returns a text from a node in the current language and wording. Unrecognised parts are unchanged.
 pub fn received(text: &str) -> Cow<'_, str> {
-    if Language::current() == Language::English || text.len() > BYTES_MAX {
+    if text.len() > BYTES_MAX {
         return Cow::Borrowed(text);
     }
     Cow::Owned(list(text, NESTING_DEPTH_MAX))
@@ -57,11 +43,10 @@ pub fn received(text: &str) -> Cow<'_, str> {
 /// Translates a text that may come from a third party such as a parser, optionally prefixed as in
 /// `line 3: missing field …`.
 ///
-/// Unrecognised English is put in quotation marks. If the current language is English, the text is
-/// unchanged.
+/// In other languages, unrecognised English is put in quotation marks.
 pub fn quoted(text: &str) -> Cow<'_, str> {
     if Language::current() == Language::English {
-        return Cow::Borrowed(text);
+        return received(text);
     }
     let about =
         text.split_once(": ").filter(|(line, _)| match_template("line {line}", line).is_some());
@@ -125,48 +110,38 @@ fn pieces(text: &str, levels: usize) -> String {
 fn sentence(text: &str, levels: usize) -> Option<String> {
     let levels = levels.checked_sub(1)?;
     // A single word may be a name.
-    let known = Some(text).filter(|text| text.contains(' ')).and_then(translation);
-    let whole = known.and_then(|message| message.whole());
-    if let Some(whole) = whole {
-        return Some(whole.into_owned());
+    if text.contains(' ') && Message::with_text(text).is_some() {
+        return Some(crate::text(text).into_owned());
     }
-    let (template, values) =
-        all().find_map(|template| Some((template, match_template(template, text)?)))?;
-    translate_template(template, values, levels)
+    let (message, values) = Message::templates()
+        .find_map(|(template, message)| Some((message, match_template(template, text)?)))?;
+    Some(format_nested(message, &values, levels))
 }
 
-/// Translates a rejection's template and fills in its values.
-pub(super) fn filled(sentence: &str, values: Vec<(&'static str, &str)>) -> Option<String> {
-    translate_template(sentence, values, NESTING_DEPTH_MAX - 1)
+/// Formats a rejection's message, translating the texts nested in its values.
+pub(super) fn filled(message: Message, values: &[(&'static str, &str)]) -> String {
+    format_nested(message, values, NESTING_DEPTH_MAX - 1)
 }
 
-/// Translates a template and fills in its values.
-fn translate_template(
-    template: &str,
-    values: Vec<(&'static str, &str)>,
-    levels: usize,
-) -> Option<String> {
-    let message = translation(template)?;
-    let count = values.iter().find(|(name, _)| *name == "count");
-    let count = count.and_then(|(_, count)| count.parse::<u64>().ok());
-    let said = |(name, value): (&'static str, &str)| {
-        let said = match name {
-            // Translations use this as a selector: `[SSH-key]`.
-            "kind" => id(value),
-            "within" => duration(value),
-            // Single words are translated only where they denote a role, state or limit.
-            "own" | "roles" | "state" | "what"
-                if value.split(", ").all(|one| !one.contains(' ')) =>
-            {
-                value.split(", ").map(crate::text).collect::<Vec<_>>().join(", ")
-            }
-            _ if NESTED_PLACEHOLDERS.contains(&name) => list(value, levels),
-            _ => value.to_owned(),
-        };
-        (name, said)
+/// Formats a message, translating up to `levels` levels of texts nested in its values.
+fn format_nested(message: Message, values: &[(&'static str, &str)], levels: usize) -> String {
+    let is_english = Language::current() == Language::English;
+    let translate = |name: &str, value: &str| match name {
+        // Translations use this as a selector: `[SSH-key]`.
+        "kind" if !is_english => text_key(value),
+        "within" if !is_english => duration(value),
+        // Single words are translated only where they denote a role, state or limit.
+        "own" | "roles" | "state" | "what" if value.split(", ").all(|one| !one.contains(' ')) => {
+            value.split(", ").map(crate::text).collect::<Vec<_>>().join(", ")
+        }
+        _ if NESTED_PLACEHOLDERS.contains(&name) => list(value, levels),
+        _ => value.to_owned(),
     };
-    let values: Vec<_> = values.into_iter().map(said).collect();
-    Some(message.with(&values, count.map(|count| ("count", FluentValue::from(count)))))
+    let values: Vec<_> =
+        values.iter().map(|(name, value)| (*name, translate(name, value))).collect();
+    let arguments: Vec<_> =
+        values.iter().map(|(name, value)| (*name, value as &dyn Display)).collect();
+    message.format(&arguments)
 }
 
 /// Matches `text` against `template` and returns the values, or `None` if it does not match.
@@ -236,20 +211,33 @@ mod tests {
 
     #[test]
     fn no_template_shadows_another() {
-        for template in all() {
+        for (template, message) in Message::templates() {
             let text = template.split(['{', '}']).step_by(2).collect::<Vec<_>>().join("x7");
-            let first = all().find(|first| match_template(first, &text).is_some());
-            assert_eq!(first, Some(template), "{text}");
+            let first =
+                Message::templates().find(|(first, _)| match_template(first, &text).is_some());
+            assert_eq!(first.map(|(_, first)| first.id()), Some(message.id()), "{text}");
         }
     }
 
     #[test]
-    fn alarm_is_translated_and_unknown_text_is_kept() {
-        let alarm = "lviv is lost: nobody is offered anything there";
-        assert_eq!(Language::English.within(|| received(alarm)), alarm);
-        let translated = Language::Ukrainian.within(|| received(alarm));
-        assert!(translated.starts_with("lviv втрачено"), "{translated}");
-        assert_eq!(Language::Ukrainian.within(|| received("something new")), "something new");
+    fn released_alarm_is_shown_like_the_current_one() {
+        let released = "lviv is lost: nobody is offered anything there";
+        let current = acd::alarm::site_lost("lviv");
+        assert_ne!(released, current);
+        assert_eq!(Language::English.within(|| received(released)), current);
+        for language in [Language::Ukrainian, Language::Russian] {
+            let translated = language.within(|| received(released));
+            assert!(!translated.is_ascii() && translated.contains("lviv"), "{translated}");
+            assert_eq!(translated, language.within(|| received(&current)));
+        }
+    }
+
+    #[test]
+    fn unknown_text_is_unchanged() {
+        let text = "something new: a, b; c";
+        for language in Language::ALL {
+            assert_eq!(language.within(|| received(text)), text);
+        }
     }
 
     #[test]

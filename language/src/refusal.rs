@@ -8,7 +8,7 @@ use acd::rejection::Rejection;
 use acd::time::Millis;
 
 use crate::received::{BYTES_MAX, filled, match_template, received};
-use crate::{Language, durations, tr};
+use crate::{Message, durations, tr};
 
 /// Formats a rejection in the current language.
 ///
@@ -18,7 +18,7 @@ pub fn refusal<'a>(code: &str, words: &'a str, values: &BTreeMap<String, String>
     if let Some(with_units) = duration_out_of_range(code, words) {
         return Cow::Owned(with_units);
     }
-    if Language::current() == Language::English || words.len() > BYTES_MAX {
+    if words.len() > BYTES_MAX {
         return Cow::Borrowed(words);
     }
     let translated = Rejection::sentence(code).and_then(|sentence| {
@@ -28,9 +28,17 @@ pub fn refusal<'a>(code: &str, words: &'a str, values: &BTreeMap<String, String>
             names.map(|name| Some((name, values.get(name)?.as_str()))).collect::<Option<Vec<_>>>()
         };
         let found = if values.is_empty() { match_template(sentence, words) } else { named() };
-        filled(sentence, found?)
+        Some(filled(rejection_message(code)?, &found?))
     });
     translated.map_or_else(|| received(words), Cow::Owned)
+}
+
+/// Returns the message of the rejection with this code, or `None` if its text is free-form.
+///
+/// The wording in [`Rejection`] is part of the replicated state and never changes. This message is
+/// the one that users read.
+pub fn rejection_message(code: &str) -> Option<Message> {
+    Message::with_id(&format!("rejection-{code}"))
 }
 
 /// Formats a duration's range error with units. The state machine's own message is replicated and
@@ -42,11 +50,9 @@ fn duration_out_of_range(code: &str, words: &str) -> Option<String> {
     let (value, min, max) = (with_unit(value)?, with_unit(min)?, with_unit(max)?);
     match subject {
         "duration in ms" | "deadline in ms" => {
-            Some(tr!("a duration of {value} is outside the range {min} to {max}", value, min, max))
+            Some(tr!("rejection-duration-out-of-range", value, min, max))
         }
-        "time of a callback from now, ms" => {
-            Some(tr!("a callback can be scheduled at most {max} ahead", max))
-        }
+        "time of a callback from now, ms" => Some(tr!("rejection-callback-too-far", max)),
         _ => None,
     }
 }
@@ -70,6 +76,7 @@ pub fn rejection_values<'a>(code: &str, words: &'a str) -> Vec<(&'static str, &'
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::Language;
 
     fn told(code: &str, words: &str, values: &[(&str, &str)]) -> String {
         let values = values.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned()));
@@ -129,6 +136,7 @@ mod tests {
             let expected: Vec<_> = names.map(|name| (name, "x7")).collect();
             let words: Vec<_> = parts.iter().step_by(2).copied().collect();
             assert_eq!(rejection_values(code, &words.join("x7")), expected, "{code}");
+            assert!(rejection_message(code).is_some(), "{code}");
         }
     }
 }

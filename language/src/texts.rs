@@ -6,9 +6,9 @@ use crate::Language;
 macro_rules! messages {
     ($language:literal) => {
         messages! { $language:
-            "agents" "alarms" "availability" "backups" "cities" "commands" "common" "console" "contacts" "credentials"
-            "daemon" "faults" "files" "health" "identities" "islands" "lab" "membership" "nodes" "refusals" "replay"
-            "reports" "settings" "usage" "views"
+            "advice" "agents" "alarms" "audit" "backups" "bench" "centre-file" "cluster" "commands"
+            "common" "console" "contacts" "daemon" "demo" "drills" "help" "identities" "labels"
+            "queues" "received" "rejections" "replay" "reports" "sites" "system"
         }
     };
     ($language:literal: $($file:literal)+) => {
@@ -16,7 +16,7 @@ macro_rules! messages {
     };
 }
 
-/// Returns the Fluent sources of a language. English has none.
+/// Returns the Fluent sources of a language. English is compiled by the build script instead.
 pub fn messages(language: Language) -> &'static [&'static str] {
     match language {
         Language::English => &[],

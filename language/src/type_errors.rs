@@ -11,19 +11,19 @@ fn reword(message: &str) -> Option<String> {
     let kinds = ["invalid type: ", "invalid value: "];
     let rest = kinds.into_iter().find_map(|kind| message.strip_prefix(kind))?;
     let (found, expected) = rest.rsplit_once(", expected ")?;
-    let up_to = |max: u32| tr!("a whole number from 0 to {max}", max);
+    let up_to = |max: u32| tr!("expected-integer-up-to", max);
     let expected = match expected {
         "u8" => up_to(u8::MAX.into()),
         "u16" => up_to(u16::MAX.into()),
         "u32" => up_to(u32::MAX),
-        "u64" | "usize" => tr!("a whole number, 0 or more").into(),
-        "i8" | "i16" | "i32" | "i64" => tr!("a whole number").into(),
-        "f32" | "f64" => tr!("a decimal number").into(),
-        "a boolean" => tr!("true or false").into(),
-        "a string" | "path string" => tr!("a string in quotes").into(),
-        "a sequence" => tr!("a list in square brackets").into(),
-        _ if expected.starts_with("a tuple") => tr!("a list in square brackets").into(),
-        _ if expected == "a map" || expected.starts_with("struct ") => tr!("a TOML table").into(),
+        "u64" | "usize" => tr!("expected-unsigned-integer").into(),
+        "i8" | "i16" | "i32" | "i64" => tr!("expected-integer").into(),
+        "f32" | "f64" => tr!("expected-decimal").into(),
+        "a boolean" => tr!("expected-boolean").into(),
+        "a string" | "path string" => tr!("expected-string").into(),
+        "a sequence" => tr!("expected-list").into(),
+        _ if expected.starts_with("a tuple") => tr!("expected-list").into(),
+        _ if expected == "a map" || expected.starts_with("struct ") => tr!("expected-table").into(),
         _ => return None,
     };
     let found = match found {
@@ -32,7 +32,7 @@ fn reword(message: &str) -> Option<String> {
         // integer `5`, string "5"
         _ => found[found.find(['`', '"'])?..].trim_matches('`'),
     };
-    Some(tr!("expected {expected}, found {found}", expected, found))
+    Some(tr!("expected-type-mismatch", expected, found))
 }
 
 #[cfg(test)]

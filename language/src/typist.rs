@@ -31,7 +31,7 @@ pub fn ask_typist(question: &str) -> io::Result<String> {
     if !io::stderr().is_terminal() || !is_interactive(&input) || has_input(&input, 0) {
         return Ok(answer);
     }
-    eprintln!("{}", tr!("Without an answer, the command goes on after a minute."));
+    eprintln!("{}", tr!("prompt-continues-after-timeout"));
     eprint!("{question} ");
     if has_input(&input, PROMPT_TIMEOUT_S) {
         input.lock().take(ANSWER_BYTES_MAX).read_line(&mut answer)?;

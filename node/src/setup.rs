@@ -93,7 +93,7 @@ impl Setup {
         let refused = |what| Err(SetupError::Mismatch { what });
         if identity.node() != Some(config.node) {
             return refused(tr!(
-                "node.toml is of node {node}, but node.identity is of {principal}",
+                "node-files-identity-mismatch",
                 node,
                 principal = identity.principal()
             ));
@@ -101,30 +101,23 @@ impl Setup {
         if let Some(joined) = &self.joined
             && (joined.cluster, joined.node) != (identity.cluster(), config.node)
         {
-            return refused(tr!(
-                "node.toml and node.identity are of node {node}, but joined.toml is of another \
-                 node or cluster",
-                node
-            ));
+            return refused(tr!("node-files-joined-mismatch", node));
         }
         let Some(founding) = founding else { return Ok(()) };
         if founding.cluster != identity.cluster() {
             return refused(tr!(
-                "founding.toml is of cluster {cluster}, but node.identity is of cluster {another}",
+                "node-files-cluster-mismatch",
                 cluster = founding.cluster,
                 another = identity.cluster()
             ));
         }
         let Some(founder) = founding.member(config.node) else {
-            return refused(tr!(
-                "node.toml is of node {node}, but founding.toml has no such node",
-                node
-            ));
+            return refused(tr!("node-files-node-unlisted", node));
         };
         // The address may change after bootstrap, but a disk's site cannot.
         if founder.site != config.site {
             return refused(tr!(
-                "node.toml is of site {site}, but founding.toml has node {node} at {another}",
+                "node-files-site-mismatch",
                 site = config.site,
                 node,
                 another = founder.site

@@ -24,7 +24,7 @@ use crate::ssh::{self, SshVerb};
 
 /// Quorumcall, one contact centre over many cities.
 #[derive(Debug, Parser)]
-#[command(name = "quorumcall", version, arg_required_else_help = true)]
+#[command(name = "quorumcall", version = node::program::version(), arg_required_else_help = true)]
 pub struct Program {
     /// Whom to ask, and how to answer.
     #[command(flatten)]
@@ -115,7 +115,7 @@ pub fn daemon_arguments(arguments: &[OsString]) -> Option<Vec<OsString>> {
 }
 
 fn is_daemon_verb(verb: &str) -> bool {
-    node::program::Arguments::command().get_subcommands().any(|own| own.get_name() == verb)
+    node::program::Arguments::command().find_subcommand(verb).is_some()
 }
 
 /// Runs a daemon subcommand, localising usage errors.
@@ -138,11 +138,7 @@ fn parse(mut arguments: Vec<OsString>) -> Result<Program, clap::Error> {
             && let Some(verb) = node.subcommand_name().filter(|verb| is_daemon_verb(verb))
         {
             // A daemon subcommand gets here only if options precede it.
-            let words = tr!(
-                "`node {verb}` asks no cluster: write its options behind it, as `quorumcall node {verb} --help` \
-                 shows them\n",
-                verb
-            );
+            let words = tr!("node-daemon-options-misplaced", verb);
             return Err(admin_tui::usage_error(whole(), ErrorKind::ArgumentConflict, &words));
         }
         Program::from_arg_matches(&matches)
@@ -195,9 +191,9 @@ fn run_for_ssh_user(
     if !matches!(program.command, Command::Ask(_) | Command::Console(_) | Command::Explain(_)) {
         let failure = Failure::new(
             ErrorCode::NotByVisitors,
-            tr!("nothing was done"),
-            tr!("you came in by SSH, and this command starts something on the node's machine"),
-            tr!("run it on your own machine"),
+            tr!("error-nothing-done"),
+            tr!("ssh-local-command-cause"),
+            tr!("ssh-local-command-remedy"),
         );
         return admin_tui::finish(Err(failure), out, err);
     }

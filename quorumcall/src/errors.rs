@@ -5,9 +5,8 @@
 
 use std::collections::BTreeMap;
 
-use acd::rejection::Rejection;
 use admin_tui::ErrorCode;
-use language::{Language, tr};
+use language::{Language, rejection_message, tr};
 use node::program::exit_code;
 
 /// An error code and its text.
@@ -27,8 +26,8 @@ impl Entry {
     /// languages other than English.
     pub fn message(&self) -> String {
         let is_english = Language::current() == Language::English;
-        let sentence = Rejection::sentence(self.code).filter(|_| is_english);
-        sentence.map_or_else(String::new, |text| format!("> {}\n\n", text.replace(":?", "")))
+        let message = rejection_message(self.code).filter(|_| is_english);
+        message.map_or_else(String::new, |message| format!("> {}\n\n", message.english()))
     }
 
     /// Returns the text in the current language.
@@ -236,12 +235,12 @@ const SECTIONS: &[Section] = &[
 /// Returns the meaning of each exit code.
 fn exit_codes() -> [(u8, &'static str); 6] {
     [
-        (1, tr!("rejected, not found, or not as expected; a node refused, or ended by itself")),
-        (2, tr!("wrong use or configuration")),
-        (3, tr!("something that is needed is not available")),
-        (4, tr!("the outcome is not known; of a node: a fault of the program")),
-        (5, tr!("not permitted")),
-        (130, tr!("interrupted by Ctrl-C")),
+        (1, tr!("exit-code-rejected")),
+        (2, tr!("exit-code-usage")),
+        (3, tr!("exit-code-unavailable")),
+        (4, tr!("exit-code-unknown")),
+        (5, tr!("exit-code-denied")),
+        (130, tr!("exit-code-interrupted")),
     ]
 }
 
@@ -268,9 +267,10 @@ pub fn text(code: &str) -> Option<&'static str> {
 pub fn page() -> String {
     let (title, introduction) =
         section_heading("Errors", include_str!("../../docs/errors/sections/introduction.md"));
-    let mut page = format!("# {title}\n\n{introduction}\n## {}\n\n", tr!("By exit code"));
+    let mut page =
+        format!("# {title}\n\n{introduction}\n## {}\n\n", tr!("errors-heading-exit-codes"));
     page += &index();
-    page += &format!("\n## {}\n", tr!("Errors of `quorumcall`"));
+    page += &format!("\n## {}\n", tr!("errors-heading-cli"));
     cli_entries().for_each(|entry| page += &format_as_section(&entry));
     for section in SECTIONS {
         let (title, introduction) = section_heading(section.title, section.introduction);
@@ -298,7 +298,8 @@ fn index() -> String {
             by_exit_code.entry(exit_code).or_default().push(link);
         }
     }
-    let [code, meaning, errors] = [tr!("exit code"), tr!("meaning"), tr!("errors")];
+    let [code, meaning, errors] =
+        [tr!("errors-column-exit-code"), tr!("errors-column-meaning"), tr!("errors-column-errors")];
     let mut table = format!("| {code} | {meaning} | {errors} |\n|---|---|---|\n");
     for (exit_code, meaning) in exit_codes() {
         let links = by_exit_code.remove(&exit_code).unwrap_or_default().join(", ");
@@ -310,7 +311,8 @@ fn index() -> String {
 fn format_as_section(entry: &Entry) -> String {
     let Entry { code, exit_code, .. } = entry;
     let heading = if code.starts_with("E-") { (*code).to_owned() } else { format!("`{code}`") };
-    let exit_code = exit_code.map(|code| tr!("Exit code {code}.", code) + " ").unwrap_or_default();
+    let exit_code =
+        exit_code.map(|code| tr!("errors-exit-code-sentence", code) + " ").unwrap_or_default();
     format!("\n### {heading}\n{}{exit_code}{}", entry.message(), entry.told())
 }
 

@@ -75,7 +75,7 @@ fn entry_json(Entry { code, exit_code, text }: &Entry) -> serde_json::Value {
 
 fn for_people(entry: &Entry) -> String {
     let Entry { code, exit_code, .. } = entry;
-    let exit_code = exit_code.map(|code| format!(" ({})", tr!("exit code {code}", code)));
+    let exit_code = exit_code.map(|code| format!(" ({})", tr!("explain-exit-code", code)));
     let text = entry.message() + &without_links(entry.told());
     format!("{code}{}\n\n{text}", exit_code.unwrap_or_default())
 }
@@ -126,8 +126,8 @@ fn parse_code(text: &str) -> Result<Entry, String> {
     near.sort_by(|(one, _), (other, _)| other.total_cmp(one));
     let near: Vec<_> = near.iter().take(SUGGESTIONS_MAX).map(|(_, code)| *code).collect();
     Err(match near[..] {
-        [] => tr!("there is no such code; `quorumcall explain` alone lists all").into(),
-        _ => tr!("there is no such code; similar ones are {codes}", codes = near.join(", ")),
+        [] => tr!("explain-unknown-code").into(),
+        _ => tr!("explain-unknown-code-similar", codes = near.join(", ")),
     })
 }
 

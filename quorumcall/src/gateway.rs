@@ -53,9 +53,9 @@ impl GatewayVerb {
         let served = Served::load(path).map_err(|error| {
             Failure::new(
                 ErrorCode::GatewayConfig,
-                tr!("the gateway cannot start"),
+                tr!("gateway-start-failed"),
                 describe_config_error(&error),
-                tr!("correct the file; docs/asterisk.md and docs/http.md explain each setting"),
+                tr!("gateway-config-invalid-remedy"),
             )
         })?;
         let identity = served.identity.clone();
@@ -88,43 +88,33 @@ fn gateway_failure(error: GatewayError, identity: &Path, asterisk: &str) -> Fail
         GatewayError::Expired { error } => return expired_identity(identity, &error),
         GatewayError::Signal { .. } => (
             ErrorCode::System,
-            tr!("the gateway cannot start").to_owned(),
-            tr!("check the process limits and the sandbox of the service"),
+            tr!("gateway-start-failed").to_owned(),
+            tr!("gateway-system-error-remedy"),
         ),
         GatewayError::Cluster { error } => return error.into(),
         GatewayError::Refused { .. } => (
             ErrorCode::AsteriskRefused,
-            tr!("the Asterisk at {asterisk} refuses the connector", asterisk),
-            tr!(
-                "compare `user` and `password` with ari.conf, and `url` with http.conf; `ari show \
-                 users` in Asterisk's console lists who may come"
-            ),
+            tr!("gateway-asterisk-rejected", asterisk),
+            tr!("gateway-asterisk-rejected-remedy"),
         ),
         GatewayError::Http { .. } => (
             ErrorCode::GatewayHttp,
-            tr!("programs cannot be answered").to_owned(),
-            tr!("see whether another program has the address of [http], and whether its \
-                 certificate and key go together"),
+            tr!("gateway-http-failed").to_owned(),
+            tr!("gateway-http-failed-remedy"),
         ),
         GatewayError::UnknownSite { known, .. } => {
-            let remedy = tr!(
-                "set `site` in gateway.toml to one of {sites}, or add the site to centre.toml",
-                sites = known.join(", ")
-            );
+            let remedy = tr!("gateway-unknown-site-remedy", sites = known.join(", "));
             return Failure::new(
                 ErrorCode::GatewayConfig,
-                tr!("the gateway cannot start"),
+                tr!("gateway-start-failed"),
                 why,
                 remedy,
             );
         }
         GatewayError::Replaced => (
             ErrorCode::GatewayReplaced,
-            tr!("another connector serves this Asterisk").to_owned(),
-            tr!(
-                "run one connector beside each Asterisk; stop the other one before you start this \
-                 again"
-            ),
+            tr!("gateway-connector-replaced").to_owned(),
+            tr!("gateway-connector-replaced-remedy"),
         ),
     };
     Failure::new(code, what, why, remedy)

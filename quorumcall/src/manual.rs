@@ -34,9 +34,9 @@ impl ManArgs {
         written.map_err(|error| {
             Failure::new(
                 ErrorCode::Output,
-                tr!("the manual was not written"),
+                tr!("man-write-failed"),
                 error.to_string(),
-                tr!("name a folder that is there and that you may write to"),
+                tr!("man-write-failed-remedy"),
             )
         })
     }

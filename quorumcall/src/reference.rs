@@ -129,6 +129,9 @@ fn section(
     let about = about.to_string().replace("\n\n", " ");
     let mut section =
         format!("\n## `quorumcall {}{title}`\n\n{}", path.join(" "), sentence(&about));
+    for alias in command.get_visible_aliases() {
+        section += &format!(" Alias: `{alias}`.");
+    }
     let (common, own): (Vec<_>, Vec<_>) =
         described_arguments(command).partition(|arg| shared.contains_key(&row(arg)));
     let options = common.into_iter().filter(|arg| !arg.is_positional()).map(name);

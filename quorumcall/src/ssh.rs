@@ -131,9 +131,9 @@ pub fn enter(ticket: &str, socket: &Path) -> Result<(Visit, Vec<OsString>), Fail
     let words = shlex::split(&asked).ok_or_else(|| {
         Failure::new(
             ErrorCode::NotByVisitors,
-            tr!("nothing was done"),
-            tr!("a quotation mark has no end"),
-            tr!("write the command line as you would on your own machine"),
+            tr!("error-nothing-done"),
+            tr!("ssh-command-unclosed-quote"),
+            tr!("ssh-command-unclosed-quote-remedy"),
         )
     })?;
     let words = match &words[..] {
@@ -145,9 +145,9 @@ pub fn enter(ticket: &str, socket: &Path) -> Result<(Visit, Vec<OsString>), Fail
     let visit = Visit::begin(socket, ticket, &connection(), &from()).map_err(|why| {
         Failure::new(
             ErrorCode::Ssh,
-            tr!("you are not let in"),
+            tr!("ssh-login-denied"),
             received(&why).into_owned(),
-            tr!("connect again; `quorumcall explain E-SSH` says more"),
+            tr!("ssh-login-denied-remedy"),
         )
     })?;
     let program = std::iter::once(OsString::from("quorumcall"));

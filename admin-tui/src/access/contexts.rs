@@ -46,11 +46,9 @@ pub(crate) struct Context {
 impl Contexts {
     pub(crate) fn find(&self, name: &str) -> Result<&Context, Failure> {
         self.contexts.get(name).ok_or_else(|| {
-            let remedy = tr!(
-                "`quorumcall context list` shows what there is, `quorumcall context add` makes one"
-            );
-            let what = tr!("there is no context {name}", name);
-            Failure::new(ErrorCode::NotFound, what, tr!("none was added under this name"), remedy)
+            let remedy = tr!("context-not-found-remedy");
+            let what = tr!("context-not-found", name);
+            Failure::new(ErrorCode::NotFound, what, tr!("context-not-found-cause"), remedy)
         })
     }
 }
@@ -72,12 +70,9 @@ impl Store {
         let unusable = |why: String| {
             Failure::new(
                 ErrorCode::Contexts,
-                tr!("{file} cannot be used, and is left as it is", file = self.file.display()),
+                tr!("context-file-unusable", file = self.file.display()),
                 why,
-                tr!(
-                    "correct it, or move it away and add the contexts again; --identity FILE does \
-                 without it"
-                ),
+                tr!("context-file-unusable-remedy"),
             )
         };
         let text = match proto::text_file::read(&self.file, FILE_BYTES_MAX) {
@@ -98,9 +93,9 @@ impl Store {
         let unwritten = |error: io::Error| {
             Failure::new(
                 ErrorCode::Contexts,
-                tr!("{file} was not changed", file = self.file.display()),
+                tr!("context-file-not-saved", file = self.file.display()),
                 error.to_string(),
-                tr!("check the folder, its owner and the room on the disk"),
+                tr!("context-file-not-saved-remedy"),
             )
         };
         DirBuilder::new().recursive(true).mode(0o700).create(&self.folder).map_err(unwritten)?;

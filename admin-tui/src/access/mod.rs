@@ -95,9 +95,9 @@ impl Options {
             (None, Some(name)) => Some(parse_context(name).map_err(|why| {
                 Failure::new(
                     ErrorCode::NotFound,
-                    tr!("{variable} names no context", variable = CONTEXT_VARIABLE),
+                    tr!("context-variable-invalid", variable = CONTEXT_VARIABLE),
                     language::text(&why).into_owned(),
-                    tr!("`quorumcall context list` shows what there is"),
+                    tr!("context-variable-invalid-remedy"),
                 )
             })?),
             (None, None) => None,
@@ -135,9 +135,9 @@ impl Environment {
         let folder = self.folder.as_ref().ok_or_else(|| {
             Failure::new(
                 ErrorCode::Contexts,
-                tr!("there is no place for contexts"),
-                tr!("neither XDG_CONFIG_HOME nor HOME names a folder"),
-                tr!("set one of them, or name the identity with --identity"),
+                tr!("context-no-directory"),
+                tr!("context-no-directory-cause"),
+                tr!("context-no-directory-remedy"),
             )
         })?;
         Ok(Store::in_dir(folder.join("quorumcall")))

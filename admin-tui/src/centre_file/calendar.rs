@@ -53,7 +53,7 @@ fn holidays<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeSet<Day>,
     let mut found = BTreeSet::new();
     for day in Vec::<Day>::deserialize(deserializer)? {
         if !found.insert(day) {
-            return Err(D::Error::custom(tr!("{entry} is there twice", entry = day.0)));
+            return Err(D::Error::custom(tr!("config-duplicate-entry", entry = day.0)));
         }
     }
     Ok(found)
@@ -82,14 +82,11 @@ pub struct OpenEntry {
 fn in_order<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<OpenEntry>, D::Error> {
     let open = Vec::<OpenEntry>::deserialize(deserializer)?;
     if let Some(at) = open.iter().position(|entry| entry.to.0 <= entry.from.0) {
-        return Err(D::Error::custom(tr!(
-            "interval {number} ends before it starts",
-            number = at + 1
-        )));
+        return Err(D::Error::custom(tr!("calendar-interval-reversed", number = at + 1)));
     }
     if let Some(at) = open.windows(2).position(|pair| pair[1].from.0 < pair[0].to.0) {
         let (first, second) = (at + 1, at + 2);
-        let error = tr!("interval {second} starts before interval {first} is over", second, first);
+        let error = tr!("calendar-intervals-overlap", second, first);
         return Err(D::Error::custom(error));
     }
     Ok(open)
@@ -149,7 +146,7 @@ impl CalendarEntry {
             OpeningHours::Instants(hours) => hours.to_config(self).map(drop),
             OpeningHours::Local(hours) => match hours.conflicting_day() {
                 Some(_) => {
-                    Err(Rejection::InvalidConfig { what: tr!("no holiday is a special day") })
+                    Err(Rejection::InvalidConfig { what: tr!("calendar-holiday-special-conflict") })
                 }
                 None => Ok(()),
             },
@@ -183,8 +180,7 @@ enum CalendarConflict {
     #[error(
         "{}",
         tr!(
-            "calendar {id}: write time_zone and [calendar.weekly] for local hours, or covers_until \
-             and open for instants",
+            "calendar-hours-missing",
             id
         )
     )]
@@ -192,15 +188,14 @@ enum CalendarConflict {
     #[error(
         "{}",
         tr!(
-            "calendar {id}: hours are either local (time_zone, weekly, holidays, special) or \
-             instants (covers_until, open)",
+            "calendar-hours-mixed",
             id
         )
     )]
     Both { id: String },
-    #[error("{}", tr!("calendar {id}: local hours need a {field}", id, field))]
+    #[error("{}", tr!("calendar-field-missing", id, field))]
     Missing { id: String, field: &'static str },
-    #[error("{}", tr!("calendar {id}: {date} is a holiday and a special day", id, date))]
+    #[error("{}", tr!("calendar-date-conflict", id, date))]
     TwoKinds { id: String, date: Date },
 }
 

@@ -24,11 +24,7 @@ pub struct InvalidDuration {
 
 impl fmt::Display for InvalidDuration {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&tr!(
-            "{text} is no duration: write a whole number and a unit (d, h, m, s, ms), such as \
-             \"20s\" or \"1h30m\"",
-            text = format!("{:?}", self.text)
-        ))
+        f.write_str(&tr!("config-invalid-duration", text = format!("{:?}", self.text)))
     }
 }
 

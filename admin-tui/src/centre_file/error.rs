@@ -8,7 +8,7 @@ use language::{parser_message, quoted, rejection, tr};
 pub enum CentreFileError {
     /// The text is not valid TOML or does not match the schema.
     #[error("{}", tr!(
-        "line {line}, column {column}: {message}", line, column, message = quoted(.message)
+        "config-syntax-error", line, column, message = quoted(.message)
     ))]
     Toml {
         /// The 1-based line.
@@ -19,7 +19,7 @@ pub enum CentreFileError {
         message: String,
     },
     /// The text has more values than any valid centre.
-    #[error("{}", tr!("line {line}: the file has more values than any contact centre", line))]
+    #[error("{}", tr!("config-too-many-values", line))]
     TooLarge {
         /// The 1-based line at which the limit is exceeded.
         line: usize,
@@ -32,10 +32,10 @@ pub enum CentreFileError {
         why: Rejection,
     },
     /// Two entries have the same id.
-    #[error("{}", tr!("{entry} is there twice", entry))]
+    #[error("{}", tr!("config-duplicate-entry", entry))]
     DuplicateId { entry: String },
     /// An entry refers to an object that is not in the file.
-    #[error("{}", tr!("{entry} names the {kind} {id}, which is not in the file", entry, kind, id))]
+    #[error("{}", tr!("config-undefined-reference", entry, kind, id))]
     UnknownReference {
         entry: String,
         /// The kind of the missing object.
@@ -43,7 +43,7 @@ pub enum CentreFileError {
         id: String,
     },
     /// A programmatically built centre cannot be serialised.
-    #[error("{}", tr!("the centre cannot be written: {what}", what))]
+    #[error("{}", tr!("config-serialise-failed", what))]
     NotWritable { what: String },
 }
 
@@ -64,14 +64,14 @@ impl CentreFileError {
     /// Returns human-readable advice on fixing the error.
     pub fn remedy(&self) -> String {
         match self {
-            Self::Toml { line, .. } => tr!("correct line {line}", line),
-            Self::TooLarge { .. } => tr!("give the file of a contact centre").into(),
-            Self::Refused { entry, .. } => tr!("correct the entry of {entry}", entry),
-            Self::DuplicateId { entry } => tr!("keep one entry of {entry}", entry),
+            Self::Toml { line, .. } => tr!("config-syntax-error-remedy", line),
+            Self::TooLarge { .. } => tr!("config-wrong-file-remedy").into(),
+            Self::Refused { entry, .. } => tr!("config-invalid-entry-remedy", entry),
+            Self::DuplicateId { entry } => tr!("config-duplicate-entry-remedy", entry),
             Self::UnknownReference { kind, id, .. } => {
-                tr!("add a [[{kind}]] with id = \"{id}\", or name one that is there", kind, id)
+                tr!("config-undefined-reference-remedy", kind, id)
             }
-            Self::NotWritable { .. } => tr!("report this with the command that led to it").into(),
+            Self::NotWritable { .. } => tr!("error-report-bug-remedy").into(),
         }
     }
 }

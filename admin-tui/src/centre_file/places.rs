@@ -109,7 +109,7 @@ fn duration_or<'de, D: Deserializer<'de>>(
     }
     match text.parse::<Duration>() {
         Ok(duration) => Ok(Some(duration.0)),
-        Err(error) => Err(D::Error::custom(tr!("{error}, or \"{word}\"", error, word))),
+        Err(error) => Err(D::Error::custom(tr!("config-expected-or-keyword", error, word))),
     }
 }
 
@@ -320,7 +320,7 @@ impl SettingsEntry {
 
     fn to_config(&self, now: Option<LogTime>) -> Result<Settings, Rejection> {
         if self.time_zone.is_some() && !self.day_starts.is_empty() {
-            let what = tr!("reporting days come from time_zone or from day_starts, not from both");
+            let what = tr!("config-reporting-days-conflict");
             return Err(Rejection::InvalidConfig { what });
         }
         let day_starts = match (&self.time_zone, now) {

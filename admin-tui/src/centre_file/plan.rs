@@ -111,7 +111,7 @@ fn choices(file: &CentreFile) -> Result<Vec<WholeChoice>, CentreFileError> {
     for (at, WholeChoice { config: choice, .. }) in all.iter().enumerate() {
         if all[..at].iter().any(|other| choice.shares_key_with(&other.config)) {
             let entry = format!("{} {}", choice.list.word(), choice.id);
-            let why = Rejection::InvalidConfig { what: tr!("another one has this key") };
+            let why = Rejection::InvalidConfig { what: tr!("config-duplicate-code-key") };
             return Err(CentreFileError::Refused { entry, why });
         }
     }

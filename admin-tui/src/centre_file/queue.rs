@@ -153,7 +153,7 @@ impl QueueEntry {
     fn card(&self) -> Result<CardRules, Rejection> {
         let alone = |what| Err(Rejection::InvalidConfig { what });
         let page = match (&self.card_url, self.card) {
-            (None, Some(_)) => return alone(tr!("card needs card_url")),
+            (None, Some(_)) => return alone(tr!("queue-card-requires-url")),
             (None, None) => None,
             (Some(url), card) => {
                 let (framed, by_hand) =
@@ -164,7 +164,7 @@ impl QueueEntry {
         let is_alone = self.lookup_within.is_some() || !self.lookup_addresses.is_empty();
         let look_up = match &self.lookup_url {
             None if is_alone => {
-                return alone(tr!("lookup_within and lookup_addresses need lookup_url"));
+                return alone(tr!("queue-lookup-requires-url"));
             }
             None => None,
             Some(url) => {
@@ -268,7 +268,7 @@ impl<'de> Deserialize<'de> for PriorityKey {
         let priority = text.parse().ok().and_then(|number| Priority::new(number).ok());
         priority.map(Self).ok_or_else(|| {
             let text = format!("{text:?}");
-            D::Error::custom(tr!("{text} is no priority: write 0 to 9", text))
+            D::Error::custom(tr!("config-invalid-priority", text))
         })
     }
 }
@@ -297,7 +297,7 @@ impl<'de> Deserialize<'de> for HeadStartEntry {
         match text.parse::<Duration>() {
             Ok(duration) => Ok(Self(HeadStart::By(duration.0))),
             Err(error) => {
-                let error = tr!("{error}, or \"{word}\"", error, word = STRICT);
+                let error = tr!("config-expected-or-keyword", error, word = STRICT);
                 Err(D::Error::custom(error))
             }
         }

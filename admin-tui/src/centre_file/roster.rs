@@ -247,7 +247,7 @@ impl ScopeEntry {
         };
         // Removing the last entry must not silently grant access to everything.
         match scope.is_everything() {
-            true => Err(Rejection::InvalidConfig { what: tr!("the limit names nothing") }),
+            true => Err(Rejection::InvalidConfig { what: tr!("config-limit-empty") }),
             false => scope.normalise(),
         }
     }

@@ -76,7 +76,7 @@ impl SignInEntry {
             None => Label::new(default),
         };
         if self.only.keys().any(|group| !self.roles.contains_key(group)) {
-            let what = tr!("a group without roles has a limit");
+            let what = tr!("config-limit-without-roles");
             return Err(Rejection::InvalidConfig { what });
         }
         let of = |(group, roles): (&Text<Label>, &Vec<Named<Role>>)| {

@@ -60,7 +60,7 @@ impl<'de, T: Parsed> Deserialize<'de> for Text<T> {
         let text = String::deserialize(deserializer)?;
         T::parse(&text).map(Self).map_err(|why| {
             let (why, form) = (rejection(&why), fixed(T::FORM));
-            D::Error::custom(tr!("{why}: write {form}", why, form))
+            D::Error::custom(tr!("config-invalid-format", why, form))
         })
     }
 }
@@ -144,7 +144,7 @@ impl<'de, T: Word> Deserialize<'de> for Named<T> {
         found.map(|(_, value)| Self(*value)).ok_or_else(|| {
             let words: Vec<_> = T::WORDS.iter().map(|(word, _)| *word).collect();
             let (text, kind, words) = (format!("{text:?}"), fixed(T::KIND), words.join(", "));
-            D::Error::custom(tr!("{text} is no {kind}: write one of {words}", text, kind, words))
+            D::Error::custom(tr!("config-invalid-keyword", text, kind, words))
         })
     }
 }
@@ -167,11 +167,7 @@ impl<'de> Deserialize<'de> for Instant {
         let at = text.parse::<jiff::Timestamp>().ok();
         let ms = at.and_then(|at| u64::try_from(at.as_millisecond()).ok());
         ms.map(|ms| Self(LogTime(ms))).ok_or_else(|| {
-            D::Error::custom(tr!(
-                "{text} is no instant: write date, time and offset, such as \
-                 \"2027-02-01T07:00:00Z\", not before 1970",
-                text = format!("{text:?}")
-            ))
+            D::Error::custom(tr!("config-invalid-timestamp", text = format!("{text:?}")))
         })
     }
 }

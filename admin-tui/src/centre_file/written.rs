@@ -146,7 +146,8 @@ pub(crate) fn agent_file_form(
 fn written(object: put::Object) -> Result<Written, Rejection> {
     let rules = limits::CLUSTER_VERSION_MAX;
     let put = put_from_stored(config::Put { rules, expected: None, object: Some(object) })?;
-    Written::of(&put.object).ok_or(Rejection::InvalidConfig { what: tr!("it cannot be written") })
+    Written::of(&put.object)
+        .ok_or(Rejection::InvalidConfig { what: tr!("config-object-not-serialisable") })
 }
 
 impl Serialize for Written {

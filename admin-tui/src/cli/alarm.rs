@@ -30,6 +30,7 @@ pub enum AlarmVerb {
     /// Lists alarms, and who has acknowledged them.
     List(ReadArgs),
     /// Acknowledges an alarm, until its condition ends.
+    #[command(visible_alias = "ack")]
     Acknowledge(AcknowledgeArgs),
     /// Shelves an alarm for a while: it is listed last, and need not be looked at.
     Shelve(ShelveArgs),
@@ -76,7 +77,7 @@ pub struct ShelveArgs {
 }
 
 fn parse_alarm(text: &str) -> Result<AlarmId, String> {
-    let form = tr!("write it as `quorumcall alarm list` does");
+    let form = tr!("alarm-invalid-id");
     AlarmId::new(text).map_err(|why| format!("{why}: {form}"))
 }
 
@@ -122,14 +123,14 @@ fn resolve_note(
     if given.is_some() {
         return Ok(given.cloned());
     }
-    let mut question = tr!("A note for the next shift (Enter: no new one):").to_owned();
+    let mut question = tr!("alarm-note-prompt").to_owned();
     loop {
         let answer = terminal.ask_typist(&question).map_err(|error| unasked(&error))?;
         match Label::new(answer.trim()) {
             Ok(note) => return Ok(Some(note)),
             Err(_) if answer.trim().is_empty() => return Ok(None),
             Err(why) => {
-                question = tr!("The note, in other words ({why}):", why = rejection(&why));
+                question = tr!("alarm-note-prompt-retry", why = rejection(&why));
             }
         }
     }
@@ -150,7 +151,7 @@ fn steer(
 ) -> Result<String, Failure> {
     let conversation = ClusterConnection::open(options)?;
     let sent = Sent::command(&conversation, &command.into(), reason)?;
-    let whether = tr!("whether {alarm} is {done}", alarm, done = fixed(done));
+    let whether = tr!("alarm-change-outcome-unknown", alarm, done = fixed(done));
     sent.committed(&whether, "quorumcall alarm list")?;
     print(&AlarmChangeResult { id: alarm.to_string(), done }, options.output)
 }
@@ -159,7 +160,7 @@ fn steer(
 pub(crate) fn holder(who: &str, since_ms: Option<u64>, now_ms: u64) -> String {
     match since_ms {
         Some(since) => {
-            tr!("{who}, for {time}", who, time = duration(now_ms.saturating_sub(since)))
+            tr!("alarm-acknowledged-by", who, time = duration(now_ms.saturating_sub(since)))
         }
         None => who.to_owned(),
     }
@@ -174,7 +175,7 @@ struct AlarmChangeResult {
 
 impl Printable for AlarmChangeResult {
     fn table(&self) -> String {
-        tr!("{alarm} is {done}", alarm = self.id, done = fixed(self.done)) + "\n"
+        tr!("alarm-change-done", alarm = self.id, done = fixed(self.done)) + "\n"
     }
 }
 

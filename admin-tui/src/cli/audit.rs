@@ -83,7 +83,7 @@ fn parse_principal(text: &str) -> Result<PrincipalId, String> {
 
 fn parse_request(text: &str) -> Result<String, String> {
     let is_id = !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_hexdigit());
-    is_id.then(|| text.to_lowercase()).ok_or_else(|| tr!("write it in hex, as it was told").into())
+    is_id.then(|| text.to_lowercase()).ok_or_else(|| tr!("audit-invalid-request-id").into())
 }
 
 impl AuditVerb {
@@ -347,8 +347,7 @@ pub(crate) struct Inverse {
 impl Act {
     pub(crate) fn of(entry: api::AuditEntry) -> Result<Self, Failure> {
         let hash = line::link_of(&entry).map(|link| line::hex(link.hash));
-        let record =
-            entry.record.ok_or_else(|| incomplete(tr!("lists an act without saying which")))?;
+        let record = entry.record.ok_or_else(|| incomplete(tr!("response-empty-audit-entry")))?;
         let stored::AuditRecord {
             at_ms,
             principal,
@@ -478,8 +477,8 @@ impl Printable for Trail {
         ]);
         for act in &self.acts {
             let outcome = match &act.refused {
-                Some(why) => tr!("REFUSED {code}", code = plain(&why.code)),
-                None => tr!("done").to_owned(),
+                Some(why) => tr!("audit-outcome-rejected", code = plain(&why.code)),
+                None => tr!("word-done").to_owned(),
             };
             let details = match &act.access {
                 Some(access) => access.details(),
@@ -502,18 +501,13 @@ impl Printable for Trail {
             text.push('\n');
         }
         if let Some(before_ms) = self.deleted_before_ms {
-            text += &tr!("Acts from before {time} are deleted.", time = time(before_ms));
+            text += &tr!("audit-entries-expired", time = time(before_ms));
             text.push('\n');
         }
         for Shortened { at_ms, principal, kept_ms, .. } in &self.shortened {
             let (since, kept) = (time(*at_ms), duration(*kept_ms));
             let principal = plain(principal);
-            text += &tr!(
-                "Since {since}, {principal} has acts kept for {kept} only.",
-                since,
-                principal,
-                kept
-            );
+            text += &tr!("audit-retention-shortened", since, principal, kept);
             text.push('\n');
         }
         format!("{text}\n{}", self.freshness.line())

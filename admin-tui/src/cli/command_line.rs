@@ -126,32 +126,32 @@ fn object(command: &Command) -> String {
     match command {
         Command::Cluster(command) => cluster_command_object(command),
         Command::Contact(K::Move { contact, to }) => {
-            tr!("{contact} to {queue}", contact, queue = to)
+            tr!("audit-target-contact-queue", contact, queue = to)
         }
         Command::Contact(K::Overhear { contact, phone, .. }) => {
             let (phone, site) = (&phone.name, &phone.site);
-            tr!("{contact} by {phone} at {site}", contact, phone, site)
+            tr!("audit-target-contact-from-phone", contact, phone, site)
         }
         Command::Contact(K::PlayRecording { contact, phone, .. }) => {
             let (phone, site) = (&phone.name, &phone.site);
-            tr!("{contact} to {phone} at {site}", contact, phone, site)
+            tr!("audit-target-contact-to-phone", contact, phone, site)
         }
         Command::Site(S::IssueToken { site, role, .. }) => {
             format!("{site}, {}", fixed(role.word()))
         }
         Command::Site(S::IssueReplacementToken { node, .. }) => {
-            tr!("replacement for node {node}", node = node.0)
+            tr!("audit-target-node-replacement", node = node.0)
         }
         Command::Site(S::RevokeToken { token }) => token.0.to_string(),
         Command::Site(S::RedeemToken { address, .. }) => address.as_str().to_owned(),
         Command::Site(S::SetNodeRole { node, role, .. }) => {
-            tr!("node {node} to {role}", node = node.0, role = fixed(role.word()))
+            tr!("audit-target-node-role", node = node.0, role = fixed(role.word()))
         }
         Command::Site(S::RetireNode { node, .. } | S::KeepNode { node, .. }) => {
-            tr!("node {node}", node = node.0)
+            tr!("node-numbered", node = node.0)
         }
         Command::Site(S::MoveNode { node, address, .. }) => {
-            tr!("node {node} to {address}", node = node.0, address)
+            tr!("audit-target-node-address", node = node.0, address)
         }
         Command::Config(C::MoveAgent { agent, queues, duration: span_ms, .. }) => {
             let queues: Vec<_> = queues.iter().map(|served| served.queue.as_str()).collect();
@@ -159,12 +159,14 @@ fn object(command: &Command) -> String {
             match span_ms {
                 Some(ms) => {
                     let duration = duration(ms.0);
-                    tr!("{agent} to {queues} for {duration}", agent, queues, duration)
+                    tr!("audit-target-agent-temporary-move", agent, queues, duration)
                 }
-                None => tr!("{agent} to {queues}", agent, queues),
+                None => tr!("audit-target-agent-move", agent, queues),
             }
         }
-        Command::Config(C::PutTimetable { of: None, .. }) => tr!("reporting days").to_owned(),
+        Command::Config(C::PutTimetable { of: None, .. }) => {
+            tr!("audit-target-reporting-days").to_owned()
+        }
         Command::Config(C::PutPrincipal { principal, roles, .. }) => {
             format!("{principal}: {roles}")
         }
@@ -179,18 +181,18 @@ fn object(command: &Command) -> String {
             | I::Revoke { principal, serial: Some(serial), .. },
         ) => {
             let serial = format!("{serial:032x}");
-            tr!("{principal}, certificate {serial}", principal, serial)
+            tr!("audit-target-certificate", principal, serial)
         }
         Command::Drill(DrillCommand::Abort { drill, .. }) => drill.to_string(),
         Command::Duty(D::Elevate { duration: ms }) => {
-            tr!("for {duration}", duration = duration(ms.0))
+            tr!("duration-for", duration = duration(ms.0))
         }
         Command::Duty(D::StepDown { elevation }) => {
-            tr!("from elevation {elevation}", elevation = elevation.0)
+            tr!("audit-target-elevation", elevation = elevation.0)
         }
         Command::Duty(D::SignIn { way, .. }) => way.to_string(),
         Command::Duty(D::ShelveAlarm { alarm, duration: ms }) if *ms != Millis::ZERO => {
-            tr!("{alarm} for {duration}", alarm, duration = duration(ms.0))
+            tr!("audit-target-alarm-shelved", alarm, duration = duration(ms.0))
         }
         _ => command.terms().subject.to_string(),
     }
@@ -200,27 +202,27 @@ fn cluster_command_object(command: &L) -> String {
     match command {
         L::Init { cluster, .. } => cluster.to_string(),
         L::SetTime { to } => time(to.0),
-        L::RaiseVersion { to } => tr!("version {version}", version = to),
+        L::RaiseVersion { to } => tr!("feature-level-numbered", version = to),
         L::TransferLeader { to, .. } => match to {
-            LeaderChoice::Node(node) => tr!("node {node}", node = node.0),
+            LeaderChoice::Node(node) => tr!("node-numbered", node = node.0),
             LeaderChoice::Site(site) => site.to_string(),
-            LeaderChoice::NotNode(node) => tr!("any but node {node}", node = node.0),
-            LeaderChoice::NotSite(site) => tr!("anywhere but {site}", site),
+            LeaderChoice::NotNode(node) => tr!("audit-target-leader-except-node", node = node.0),
+            LeaderChoice::NotSite(site) => tr!("audit-target-leader-except-site", site),
         },
-        L::Recovered { node, site, .. } => tr!("node {node} at {site}", node = node.0, site),
+        L::Recovered { node, site, .. } => tr!("audit-target-node-at-site", node = node.0, site),
         // The cluster does not know where the backup was stored.
         L::BackUp { node, with_authority: true } => {
-            tr!("from node {node}, with the authority's key", node = node.0)
+            tr!("audit-target-with-ca-key", node = node.0)
         }
         L::BackUp { node, with_authority: false } => {
-            tr!("from node {node}, without the authority's key", node = node.0)
+            tr!("audit-target-without-ca-key", node = node.0)
         }
         // The names of erased customers must not appear.
         L::Erase { customers, .. } => {
             let hashes = customers.iter().map(|customer| format!("{customer:032x}"));
             hashes.collect::<Vec<_>>().join(", ")
         }
-        L::Isolated { node, .. } => tr!("node {node}", node = node.0),
+        L::Isolated { node, .. } => tr!("node-numbered", node = node.0),
         L::EndIsland { site } => site.to_string(),
         L::Adopt { island, .. } => island.site.to_string(),
         L::Tick

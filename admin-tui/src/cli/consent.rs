@@ -70,15 +70,15 @@ impl Consent {
         if !terminal.is_attended() {
             return Err(Failure::new(
                 ErrorCode::NeedsYes,
-                tr!("nothing was changed"),
-                tr!("there is no terminal to confirm the plan at"),
-                tr!("look at the plan, then give --yes (and --reason TEXT)"),
+                tr!("error-nothing-changed"),
+                tr!("confirm-no-terminal"),
+                tr!("confirm-no-terminal-remedy"),
             ));
         }
         let consents = match ask {
             Ask::Name { name, deed } => {
                 // The name comes first, because a narrow screen cuts off the end.
-                let question = tr!("Write {name} to {deed}:", name, deed);
+                let question = tr!("confirm-type-name", name, deed);
                 terminal.ask(text, &question).map(|answer| answer == *name)
             }
             Ask::Phrase { words, question } => {
@@ -88,7 +88,7 @@ impl Consent {
             Ask::Nothing => Ok(true),
         };
         if !consents.map_err(|error| unasked(&error))? {
-            return Err(not_confirmed(tr!("the plan was not confirmed")));
+            return Err(not_confirmed(tr!("confirm-declined")));
         }
         reason("", self.reason.as_ref(), needs_reason, terminal)
     }
@@ -123,9 +123,9 @@ pub(super) fn reason(
     }
     let usual = terminal.usual_reason();
     let mut question = match &usual {
-        Some(usual) => tr!("Why? The audit trail keeps it; Enter: {reason}", reason = usual),
-        None if needs_reason => tr!("Why? The audit trail keeps it:").to_owned(),
-        None => tr!("Why? The audit trail keeps it; Enter leaves it out:").to_owned(),
+        Some(usual) => tr!("confirm-reason-prompt-default", reason = usual),
+        None if needs_reason => tr!("confirm-reason-prompt").to_owned(),
+        None => tr!("confirm-reason-prompt-optional").to_owned(),
     };
     loop {
         let reason = terminal.ask(plan, &question).map_err(|error| unasked(&error))?;
@@ -134,7 +134,7 @@ pub(super) fn reason(
             Err(_) if reason.is_empty() && (usual.is_some() || !needs_reason) => return Ok(usual),
             Err(why) if reason.is_empty() => return Err(not_confirmed(&rejection(&why))),
             // Ask again for the reason only, not for the confirmation.
-            Err(why) => question = tr!("Why, in other words ({why})?", why = rejection(&why)),
+            Err(why) => question = tr!("confirm-reason-prompt-retry", why = rejection(&why)),
         }
     }
 }
@@ -143,26 +143,26 @@ pub(super) fn reason(
 pub(super) fn no_reason() -> Failure {
     Failure::new(
         ErrorCode::NeedsReason,
-        tr!("nothing was changed"),
-        tr!("the audit trail needs a reason, and none was given"),
-        tr!("give --reason TEXT with --yes"),
+        tr!("error-nothing-changed"),
+        tr!("confirm-reason-missing"),
+        tr!("confirm-reason-missing-remedy"),
     )
 }
 
 /// The error for a prompt that was interrupted or could not be shown.
 pub(super) fn unasked(error: &std::io::Error) -> Failure {
     match error.kind() {
-        ErrorKind::Interrupted => not_confirmed(tr!("you left the question")),
-        _ => not_confirmed(&tr!("the terminal could not be asked: {error}", error)),
+        ErrorKind::Interrupted => not_confirmed(tr!("confirm-cancelled")),
+        _ => not_confirmed(&tr!("confirm-terminal-error", error)),
     }
 }
 
 fn not_confirmed(why: &str) -> Failure {
     Failure::new(
         ErrorCode::NotConfirmed,
-        tr!("nothing was changed"),
+        tr!("error-nothing-changed"),
         why,
-        tr!("run the command again, or give --yes with --reason TEXT"),
+        tr!("confirm-declined-remedy"),
     )
 }
 

@@ -186,11 +186,9 @@ impl CustomerDetails {
 fn no_records_advice(alike: &[String]) -> String {
     if !alike.is_empty() {
         let numbers = alike.join(", ");
-        return tr!("NOTHING IS RECORDED under this name: perhaps you mean {numbers}", numbers);
+        return tr!("customer-no-records-suggestion", numbers);
     }
-    tr!("NOTHING IS RECORDED under this name: write a number with + and its country code, and an \
-         id as the front end does")
-    .to_owned()
+    tr!("customer-no-records").to_owned()
 }
 
 /// Returns recorded numbers that end with the digits of `customer`, if it has no `+`. The centre

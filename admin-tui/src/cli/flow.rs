@@ -174,8 +174,8 @@ impl Sent {
         let failure = Failure::from_error(self.answer.as_ref().err()?);
         Some(match (failure.code, plan.overtaken()) {
             (ErrorCode::StalePlan, Some(what)) => Failure {
-                what: tr!("{what}; nothing was done", what),
-                remedy: tr!("look again: `{command}`, then decide", command = plan.look()),
+                what: tr!("plan-stale", what),
+                remedy: tr!("plan-stale-remedy", command = plan.look()),
                 ..failure
             },
             (ErrorCode::OutcomeUnknown, _) => {

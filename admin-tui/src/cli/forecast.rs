@@ -80,7 +80,7 @@ impl Forecast {
         let staffing = self.staffing.iter().map(|Staffing { queue, before, after }| {
             let [before, after] =
                 [before, after].map(|agents| AgentCounts::of(*agents).logged_in());
-            tr!("queue {queue}, agents logged in: {before} → {after}", queue, before, after)
+            tr!("preview-queue-agents", queue, before, after)
         });
         let offered = offered_words(self.offered()).into_iter();
         let newcomers = self.newcomers.iter().map(named_newcomers);
@@ -98,7 +98,7 @@ impl Forecast {
     pub(super) fn describe_blocked_arrivals(&self, queue: &str) -> impl Iterator<Item = String> {
         let there = self.newcomers.iter().filter(move |it| it.queue == queue && !are_admitted(it));
         there.map(|it| {
-            about(None, it, tr!("{what}, for now", what = describe_arrivals(overflow_of(it))))
+            about(None, it, tr!("preview-for-now", what = describe_arrivals(overflow_of(it))))
         })
     }
 
@@ -146,15 +146,7 @@ impl Forecast {
     pub(super) fn describe_stranded(&self) -> Option<String> {
         let stranded = State::Stage("stranded".to_owned());
         let contacts = self.count(&stranded);
-        (contacts > 0).then(|| {
-            tr!(
-                "{contacts} contact loses its front end: it keeps its place, and is not offered \
-                 before it is attached elsewhere"
-                    | "{contacts} contacts lose their front end: they keep their places, and are not \
-                       offered before it is attached elsewhere",
-                contacts
-            )
-        })
+        (contacts > 0).then(|| tr!("preview-contacts-stranded", contacts))
     }
 
     fn count(&self, state: &State) -> u64 {
@@ -179,10 +171,10 @@ impl Forecast {
 pub(super) fn describe_arrivals(fate: Option<&Overflow>) -> String {
     match fate {
         Some(Overflow::Queue(queue)) => {
-            tr!("new contacts wait in {queue} while that queue accepts them", queue)
+            tr!("preview-overflow-queue", queue)
         }
-        Some(Overflow::Callback(_)) => tr!("new callers are called back in their order").into(),
-        Some(Overflow::Reject(_)) | None => tr!("new contacts are TURNED AWAY").into(),
+        Some(Overflow::Callback(_)) => tr!("preview-overflow-callback").into(),
+        Some(Overflow::Reject(_)) | None => tr!("preview-overflow-rejected").into(),
     }
 }
 
@@ -199,7 +191,7 @@ fn are_admitted(newcomers: &Newcomers) -> bool {
 /// `sales, chat: new contacts are TURNED AWAY`.
 fn named_newcomers(newcomers: &Newcomers) -> String {
     let words = match are_admitted(newcomers) {
-        true => tr!("takes contacts again").into(),
+        true => tr!("preview-queue-reopens").into(),
         false => describe_arrivals(overflow_of(newcomers)),
     };
     about(Some(&newcomers.queue), newcomers, words)
@@ -215,13 +207,7 @@ fn about(queue: Option<&str>, newcomers: &Newcomers, words: String) -> String {
 
 /// Describes the contacts that would be offered immediately. Returns `None` if there are none.
 pub(super) fn offered_words(count: u64) -> Option<String> {
-    (count > 0).then(|| {
-        tr!(
-            "{count} contact is offered to an agent at once"
-                | "{count} contacts are offered to agents at once",
-            count
-        )
-    })
+    (count > 0).then(|| tr!("preview-offered-immediately", count))
 }
 
 /// Returns a generic caveat for a plan: a predicted rejection, or that no preview is available.
@@ -235,7 +221,7 @@ pub(crate) fn preview_caveat(forecast: Option<&Forecast>) -> Option<String> {
 /// Describes a predicted rejection or, for `None`, that no preview is available.
 pub(super) fn doubt(refusal: Option<&Refused>) -> String {
     match refusal {
-        Some(refused) => tr!("it would be REFUSED now: {why}", why = rejection_message(refused)),
-        None => tr!("no node can tell now what follows").into(),
+        Some(refused) => tr!("preview-would-be-rejected", why = rejection_message(refused)),
+        None => tr!("preview-unavailable").into(),
     }
 }

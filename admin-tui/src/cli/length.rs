@@ -58,11 +58,7 @@ impl FromStr for Length {
 
 fn limits(least: Millis, most: Millis) -> String {
     let (least, most) = (Duration(least), Duration(most));
-    tr!(
-        "write {least} to {most}, or when it ends: 18:00, 'tomorrow 8:00' or 2027-02-01T12:00",
-        least,
-        most
-    )
+    tr!("duration-or-end-invalid", least, most)
 }
 
 impl End {
@@ -139,14 +135,14 @@ impl Length {
         let length = end.since(now);
         let why = match length {
             Millis::ZERO => {
-                tr!("{end} has passed: it is {now} now", end = time(end.0), now = time(now.0))
+                tr!("end-time-in-past", end = time(end.0), now = time(now.0))
             }
             length if (self.least..=self.most).contains(&length) => {
                 let end = self.plain().is_none().then_some(end);
                 return Ok(Begun { length, end, since: Instant::now() });
             }
             _ => tr!(
-                "{end} is in {length}, and it can be in {least} to {most}",
+                "end-time-out-of-range",
                 end = time(end.0),
                 length = duration(length.0),
                 least = duration(self.least.0),
@@ -155,9 +151,9 @@ impl Length {
         };
         Err(Failure::new(
             ErrorCode::Precondition,
-            tr!("nothing was changed"),
+            tr!("error-nothing-changed"),
             why,
-            tr!("name a later or an earlier end, or a length such as 2h"),
+            tr!("end-time-remedy"),
         ))
     }
 }
@@ -185,8 +181,8 @@ impl Begun {
     /// Formats the period as `for 2h` or `until 2027-02-01 12:00:00Z`.
     pub(crate) fn words(&self) -> String {
         match self.end {
-            Some(end) => tr!("until {time}", time = time(end.0)),
-            None => tr!("for {duration}", duration = duration(self.length.0)),
+            Some(end) => tr!("time-until", time = time(end.0)),
+            None => tr!("duration-for", duration = duration(self.length.0)),
         }
     }
 }

@@ -64,12 +64,15 @@ impl Deed {
     /// Returns the confirmation prompt.
     fn ask(self, node: u64, site: &str) -> Ask {
         let question = match self {
-            Self::Role(NodeRole::Voter) => tr!("let it vote (node {node})?", node),
-            Self::Role(NodeRole::Learner) => tr!("take its vote (node {node})?", node),
-            Self::Role(NodeRole::Witness) => tr!("make it a witness (node {node})?", node),
-            Self::Keep => tr!("keep it (node {node})?", node),
+            Self::Role(NodeRole::Voter) => tr!("node-promote-confirm", node),
+            Self::Role(NodeRole::Learner) => tr!("node-demote-confirm", node),
+            Self::Role(NodeRole::Witness) => tr!("node-witness-confirm", node),
+            Self::Keep => tr!("node-keep-confirm", node),
             Self::Remove => {
-                return Ask::Name { name: site.to_owned(), deed: tr!("remove a node of it") };
+                return Ask::Name {
+                    name: site.to_owned(),
+                    deed: tr!("node-remove-confirm-action"),
+                };
             }
         };
         Ask::YesOrNo(question)
@@ -164,9 +167,9 @@ impl NodePlan {
         let row = cluster.nodes.iter().find(|row| row.node == node).ok_or_else(|| {
             Failure::new(
                 ErrorCode::NotFound,
-                tr!("there is no node {node}", node),
-                tr!("no member of the cluster has this number; numbers are never reused"),
-                tr!("`quorumcall node list` shows the members"),
+                tr!("node-not-found", node),
+                tr!("node-not-found-cause"),
+                tr!("node-not-found-remedy"),
             )
         })?;
         let mut nodes = known(&cluster.nodes);
@@ -223,12 +226,9 @@ impl NodePlan {
         (deed.can_remove_vote() && is_worse && are_as_many).then(|| {
             Failure::new(
                 ErrorCode::Precondition,
-                tr!("node {node} was not changed", node = self.node),
-                tr!(
-                    "any one city may be lost now, and then: {losses}",
-                    losses = losses(&self.losses_then)
-                ),
-                tr!("add a node in another city first, or give --fewer if this is intended"),
+                tr!("node-not-changed", node = self.node),
+                tr!("node-change-loses-tolerance", losses = losses(&self.losses_then)),
+                tr!("node-change-loses-tolerance-remedy"),
             )
         })
     }
@@ -236,7 +236,7 @@ impl NodePlan {
 
 impl Plan for NodePlan {
     fn name(&self) -> String {
-        tr!("node {node}", node = self.node)
+        tr!("node-numbered", node = self.node)
     }
 
     fn text(&self) -> String {
@@ -244,27 +244,18 @@ impl Plan for NodePlan {
         let (role, then) = (fixed(self.role), fixed(self.then));
         let mut facts = Facts::default();
         facts
-            .fact("node", tr!("{node} at {site}", node = self.node, site = self.site))
+            .fact("node", tr!("node-at-site", node = self.node, site = self.site))
             .fact("is meant to be", format!("{role} → {then}"))
             .fact("voters", format!("{} → {}", list(&self.voters), list(&self.voters_then)))
             .fact("losses now", losses(&self.losses))
             .fact("losses then", losses(&self.losses_then))
             .fact("revision", self.revision.to_string());
         if self.ends_sessions {
-            let people = tr!(
-                "agents who are logged in at this node lose their session at once and log in at \
-                 another one; what they were offered goes back to its place. `quorumcall site drain` \
-                 first spares them that"
-            );
+            let people = tr!("node-change-agents-warning");
             facts.fact("people", people);
         }
         if self.keeps_key {
-            let key = tr!(
-                "this node has had the key of the cluster's authority; it deletes it when it loses \
-                 its vote. If somebody else may have its disk, they can act as anybody in this \
-                 cluster: run `quorumcall snapshot save FILE --without-authority`, stop all \
-                 nodes, and start again with `quorumcall node restore FILE --new-authority …`"
-            );
+            let key = tr!("node-change-ca-key-warning");
             facts.fact("key", key);
         }
         facts.text()
@@ -275,11 +266,11 @@ impl Plan for NodePlan {
     }
 
     fn overtaken(&self) -> Option<String> {
-        Some(tr!("the members were changed after the plan was made").into())
+        Some(tr!("node-change-stale").into())
     }
 
     fn doubt(&self) -> String {
-        tr!("whether node {node} was changed", node = self.node)
+        tr!("node-change-outcome-unknown", node = self.node)
     }
 
     fn told(&self, outcome: &Outcome) -> String {
@@ -287,9 +278,7 @@ impl Plan for NodePlan {
         if !outcome.is_done() {
             return format!("{told}\n");
         }
-        let rest = tr!(
-            "the leader does the rest, step by step: `quorumcall node list` shows how far it is"
-        );
+        let rest = tr!("node-change-in-progress");
         format!("{told}; {rest}\n")
     }
 }
@@ -306,7 +295,7 @@ pub(super) fn change(
 ) -> Result<Answer, Failure> {
     let conversation = ClusterConnection::open(options)?;
     let answer = conversation.read(api::GetClusterRequest { linearizable: true })?;
-    let cluster = answer.cluster.ok_or_else(|| incomplete(tr!("does not describe the cluster")))?;
+    let cluster = answer.cluster.ok_or_else(|| incomplete(tr!("response-missing-cluster")))?;
     let rows = NodeRow::all(cluster.nodes.clone(), &Freshness::of(answer.freshness)?);
     let plan = NodePlan::of(&cluster, node, deed)?;
     let is_leaving = cluster.nodes.iter().any(|row| row.node == node && row.leaving);

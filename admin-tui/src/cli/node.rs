@@ -46,6 +46,7 @@ pub enum NodeVerb {
     /// Its number is never used again; its machine can join again with an empty folder.
     Remove(FewerArgs),
     /// Cancels the retirement of a node while it is still a member.
+    #[command(visible_alias = "cancel-remove")]
     Keep(RoleArgs),
     /// Moves a node to another address or port: the others reach it there as soon as it answers.
     Address(NodeAddressArgs),
@@ -143,17 +144,8 @@ fn show(status: Status, node: u64, options: &Options) -> Result<String, Failure>
 /// Explains why retired nodes without a vote are still members, one line each.
 fn pending_removals(nodes: &[NodeRow]) -> String {
     let line = |row: &NodeRow| match row.is_silent() {
-        true => tr!(
-            "node {node} is retired and unreachable. It stays listed in case it has an island to \
-             merge: until 10 minutes after its site is back in service, or 12 hours after the site \
-             was lost. No action is needed",
-            node = row.id
-        ),
-        false => tr!(
-            "node {node} is retired. It stays listed until other nodes have its records, its CA \
-             key and any island that it ran",
-            node = row.id
-        ),
+        true => tr!("node-retired-unreachable-note", node = row.id),
+        false => tr!("node-retired-note", node = row.id),
     };
     let retired = nodes.iter().filter(|row| row.leaving && !row.votes());
     retired.map(|row| line(row) + "\n").collect()
@@ -162,9 +154,9 @@ fn pending_removals(nodes: &[NodeRow]) -> String {
 pub(super) fn unknown_node(node: u64) -> Failure {
     Failure::new(
         ErrorCode::NotFound,
-        tr!("there is no node {node}", node),
-        tr!("no member of the cluster has this number; numbers are never reused"),
-        tr!("`quorumcall node list` shows the members"),
+        tr!("node-not-found", node),
+        tr!("node-not-found-cause"),
+        tr!("node-not-found-remedy"),
     )
 }
 
@@ -191,7 +183,8 @@ struct NodeDetails {
 impl Printable for NodeDetails {
     fn table(&self) -> String {
         let node = &self.node;
-        let text = |text: String| if text.is_empty() { tr!("not known").into() } else { text };
+        let text =
+            |text: String| if text.is_empty() { tr!("value-not-known").into() } else { text };
         let number = |n: Option<u64>| text(n.map(|n| n.to_string()).unwrap_or_default());
         let mut facts = Facts::default();
         facts

@@ -38,26 +38,26 @@ impl Reason {
         let stored::OfferReason { preferred, step, grade, key, .. } = *stored;
         let (site, site_text) = labels::site_choice(stored.site());
         let graded = match grade {
-            NAMED_AGENT_GRADE => tr!("named, without serving the queue").to_owned(),
-            grade => tr!("grade {grade} for the queue", grade),
+            NAMED_AGENT_GRADE => tr!("offer-reason-named-agent").to_owned(),
+            grade => tr!("offer-reason-grade", grade),
         };
         // Log positions and sums mean nothing on their own, but are shown so that offers can be
         // compared.
         let strategy = match stored.strategy() {
-            Strategy::LongestIdle => tr!("of equals the longest idle (since number {key})", key),
+            Strategy::LongestIdle => tr!("offer-reason-longest-idle", key),
             Strategy::LeastOccupied => {
                 let share = format!("{}{}{:02}", key / 10_000, decimal_mark(), key % 10_000 / 100);
-                tr!("of equals the least occupied ({share} %)", share)
+                tr!("offer-reason-least-occupied", share)
             }
             Strategy::MostSkilled => {
-                tr!("of equals the most skilled (levels sum to {key})", key)
+                tr!("offer-reason-most-skilled", key)
             }
             Strategy::RoundRobin => {
-                tr!("of equals the one whose last offer is the oldest (number {key})", key)
+                tr!("offer-reason-round-robin", key)
             }
-            Strategy::Unspecified => tr!("of equals the first (key {key})", key),
+            Strategy::Unspecified => tr!("offer-reason-first", key),
         };
-        let fits = tr!("fits from step {step}", step = step.saturating_add(1));
+        let fits = tr!("offer-reason-eligible-step", step = step.saturating_add(1));
         let text = [&*fits, &graded, site_text, &strategy].join(", ");
         Some(Self {
             preferred,
@@ -67,7 +67,7 @@ impl Reason {
             strategy: labels::strategy(stored.strategy()),
             key,
             text: match preferred {
-                true => format!("{}; {text}", tr!("the agent it waited for")),
+                true => format!("{}; {text}", tr!("offer-reason-preferred-agent")),
                 false => text,
             },
         })

@@ -13,13 +13,8 @@ impl Failure {
     /// Describes an unknown outcome: what is uncertain, how to check it, and the request id.
     pub(super) fn in_doubt(self, whether: &str, look: &str, request: RequestId) -> Self {
         Self {
-            what: tr!("{whether} is not known yet", whether),
-            remedy: tr!(
-                "look before you repeat it: {look}; `quorumcall audit list --request {request}` \
-                 names it once it is done",
-                look,
-                request = hex(request)
-            ),
+            what: tr!("outcome-unknown", whether),
+            remedy: tr!("outcome-unknown-remedy", look, request = hex(request)),
             request: Some(request),
             ..self
         }
@@ -139,7 +134,7 @@ impl Outcome {
         }
         if let Some(revision) = self.new_revision {
             words += ", ";
-            words += &tr!("revision {revision}", revision);
+            words += &tr!("revision-numbered", revision);
         }
         if let Some(error) = &self.error {
             words += &format!(" ({})", error.told);

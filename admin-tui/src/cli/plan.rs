@@ -17,7 +17,7 @@ pub(super) struct Precondition {
 
 /// Formats preconditions and consequences for display.
 pub(super) fn outline(preconditions: &[Precondition], consequences: &[String]) -> String {
-    let (ok, no) = (tr!("ok"), tr!("NO"));
+    let (ok, no) = (tr!("plan-check-ok"), tr!("plan-check-failed"));
     let width = ok.chars().count().max(no.chars().count());
     let mut text = String::new();
     let mut line = |word: &str, what: &str| text += &format!("  {word:width$}  {}\n", plain(what));
@@ -35,9 +35,9 @@ pub(super) fn stale(object: &str, revision: u64, expected: Option<u64>) -> Optio
     expected.filter(|expected| *expected != revision).map(|expected| {
         Failure::new(
             ErrorCode::StalePlan,
-            tr!("{object} was changed after your plan was made; nothing was done", object),
-            tr!("it is at revision {revision}, not {expected}", revision, expected),
-            tr!("look again at the plan that is printed, then decide"),
+            tr!("plan-revision-stale", object),
+            tr!("plan-revision-stale-cause", revision, expected),
+            tr!("plan-revision-stale-remedy"),
         )
     })
 }
@@ -67,9 +67,9 @@ pub(super) trait Plan: Serialize {
         let first = self.preconditions().iter().find(|precondition| !precondition.holds)?;
         Some(Failure::new(
             ErrorCode::Precondition,
-            tr!("{name} is not possible; nothing was changed", name = self.name()),
+            tr!("plan-not-possible", name = self.name()),
             plain(&first.text).into_owned(),
-            tr!("`{command}` shows the current state", command = self.look()),
+            tr!("remedy-check-current-state", command = self.look()),
         ))
     }
 
@@ -82,12 +82,12 @@ pub(super) trait Plan: Serialize {
     /// Returns the message for a conflicting concurrent change, or `None` to use the rejection's
     /// own message.
     fn overtaken(&self) -> Option<String> {
-        Some(tr!("{name}: somebody else changed it first", name = self.name()))
+        Some(tr!("plan-concurrent-change", name = self.name()))
     }
 
     /// Describes what is uncertain if no reply arrives, such as `whether lviv was drained`.
     fn doubt(&self) -> String {
-        tr!("{name}: whether it was carried out", name = self.name())
+        tr!("plan-outcome-unknown", name = self.name())
     }
 
     /// Formats the outcome for display.

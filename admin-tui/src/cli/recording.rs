@@ -51,13 +51,8 @@ impl Printable for PlaybackResult {
     fn table(&self) -> String {
         let Self { contact, phone, site } = self;
         let text = match site {
-            Some(site) => tr!(
-                "{phone} at {site} rings, and plays the recording of {contact}",
-                phone,
-                site,
-                contact
-            ),
-            None => tr!("{phone} rings, and plays the recording of {contact}", phone, contact),
+            Some(site) => tr!("recording-playing-at-site", phone, site, contact),
+            None => tr!("recording-playing", phone, contact),
         };
         text + "\n"
     }
@@ -70,7 +65,7 @@ impl RecordingVerb {
         let sent = Sent::by(&conversation, |client, request| async move {
             client.play_recording(contact, phone, site.as_ref(), request, reason.as_str()).await
         })?;
-        sent.committed(tr!("whether the phone rings"), "quorumcall audit list")?;
+        sent.committed(tr!("phone-ring-outcome-unknown"), "quorumcall audit list")?;
         let played = PlaybackResult {
             contact: contact.to_string(),
             phone: phone.to_string(),

@@ -107,7 +107,7 @@ impl Printable for Planned {
         let (role, site) = (fixed(self.role), &self.site);
         let mut facts = Facts::default();
         facts
-            .fact("plan", tr!("a token that lets one {role} join at {site}", role, site))
+            .fact("plan", tr!("token-plan", role, site))
             .fact("good for", duration(self.ttl_ms))
             .fact("asks at", self.addresses.join(", "))
             .fact("losses then", losses(&self.losses_then));
@@ -144,11 +144,7 @@ fn role_to_stored(role: NodeRole) -> stored::NodeRole {
 }
 
 fn replacement_effect(node: u64) -> String {
-    tr!(
-        "node {node} is retired when the token is used; if it is unreachable then, calls that it \
-         served in island mode and has not merged are lost from the records",
-        node
-    )
+    tr!("token-replacement-effect", node)
 }
 
 /// Returns the site and role of the joining node: those of the replaced member, or those in the arguments.
@@ -164,20 +160,15 @@ fn placement(
         cluster.nodes.iter().find(|row| row.node == node).ok_or_else(|| unknown_node(node))?;
     let role = NodeRole::ALL.into_iter().find(|role| role_to_stored(*role) == old.role());
     let (Ok(site), Some(role)) = (SiteId::new(&old.site), role) else {
-        return Err(incomplete(tr!("does not describe the cluster")));
+        return Err(incomplete(tr!("response-missing-cluster")));
     };
     let is_other_site = args.site.as_ref().is_some_and(|given| *given != site);
     if is_other_site || args.role.is_some_and(|given| given != role) {
         return Err(Failure::new(
             ErrorCode::InvalidArgument,
-            tr!("no token was issued"),
-            tr!(
-                "a replacement keeps the site and role of node {node}: {site}, {role}",
-                node,
-                site,
-                role = fixed(role.word())
-            ),
-            tr!("omit --site and --role"),
+            tr!("token-not-issued"),
+            tr!("token-replacement-mismatch-cause", node, site, role = fixed(role.word())),
+            tr!("token-replacement-mismatch-remedy"),
         ));
     }
     Ok((site, role))
@@ -228,14 +219,15 @@ pub(super) fn issue(
             None => SiteCommand::IssueToken { hash, site: site.clone(), role, ttl },
         });
         let sent = Sent::command(&conversation, &command, reason.as_ref())?;
-        let committed = sent.committed(tr!("whether a token was made"), "quorumcall cluster tokens")?;
+        let committed =
+            sent.committed(tr!("token-creation-in-doubt"), "quorumcall cluster tokens")?;
         let Reply::TokenIssued { token: id, expires } = committed.reply else {
-            return Err(incomplete(tr!("does not say which token was made")));
+            return Err(incomplete(tr!("response-lacks-token")));
         };
         let stored_role = role_to_stored(role);
         let (site, role) = (site.as_str(), role.word());
         terminal.say(&tr!(
-            "token {token} lets one {role} join at {site} in the next {time}; it is shown this once",
+            "token-created",
             token = id.0,
             role = fixed(role),
             site,
@@ -248,10 +240,7 @@ pub(super) fn issue(
             terminal.say(&received(&why));
         }
         if is_for_itself {
-            terminal.say(tr!(
-                "only the machine of this cluster can use it: for others, first run `quorumcall node \
-                 address 1 HOST:PORT`, with an address that they reach"
-            ));
+            terminal.say(tr!("token-local-only-warning"));
         }
         let own = conversation.identity();
         *token = JoinTokenOutput::Issued(Issued {
@@ -314,7 +303,7 @@ pub(super) fn revoke(
     flow.carry_out(proposal, |revocation, reason, _| {
         let command = Command::Site(SiteCommand::RevokeToken { token: Seq(args.token) });
         let sent = Sent::command(&conversation, &command, reason.as_ref())?;
-        let whether = tr!("whether token {token} is still valid", token = args.token);
+        let whether = tr!("token-revocation-in-doubt", token = args.token);
         sent.committed(&whether, "quorumcall cluster tokens")?;
         *revocation = Revocation::Revoked { id: args.token };
         Ok(None)
@@ -337,7 +326,7 @@ impl Printable for Revocation {
         match self {
             Self::Planned(list) => list.table(),
             Self::Revoked { id } => {
-                format!("{}\n", tr!("token {token} is no longer valid", token = id))
+                format!("{}\n", tr!("token-revoked", token = id))
             }
         }
     }
@@ -395,8 +384,7 @@ impl TokenList {
         let ask = api::GetClusterRequest { linearizable: read.linearizable };
         let answer = conversation.read(ask)?;
         let freshness = Freshness::of(answer.freshness)?;
-        let cluster =
-            answer.cluster.ok_or_else(|| incomplete(tr!("does not describe the cluster")))?;
+        let cluster = answer.cluster.ok_or_else(|| incomplete(tr!("response-missing-cluster")))?;
         let tokens = cluster.tokens.iter().map(|token| TokenRow::of(token, freshness.now_ms));
         Ok(Self { tokens: tokens.collect(), freshness })
     }
@@ -408,9 +396,9 @@ impl TokenList {
             false => Ok(self),
             true => Err(Failure::new(
                 ErrorCode::NotFound,
-                tr!("there is no token {token}", token = id),
-                tr!("no token has this number, or it ended more than 30 days ago"),
-                tr!("`quorumcall cluster tokens` shows what there is"),
+                tr!("token-not-found", token = id),
+                tr!("token-not-found-cause"),
+                tr!("token-not-found-remedy"),
             )),
         }
     }

@@ -51,7 +51,7 @@ pub(super) fn run(
     let proposal = Proposal {
         text: plan.text(),
         obstacle: None,
-        ask: Ask::YesOrNo(tr!("Move the lead of {cluster}?", cluster = plain(&plan.cluster))),
+        ask: Ask::YesOrNo(tr!("leader-transfer-confirm", cluster = plain(&plan.cluster))),
         needs_reason: true,
         report: Transfer { returns_to, ..Transfer::of(&status, &plan, &plan.from, None) },
     };
@@ -68,7 +68,7 @@ pub(super) fn run(
             })
         })?;
         let committed =
-            sent.committed(tr!("whether the lead has moved"), "quorumcall cluster status")?;
+            sent.committed(tr!("leader-transfer-in-doubt"), "quorumcall cluster status")?;
         // The responding node may not know the leader, or the outcome may have been looked up
         // afterwards.
         let leader = match leader {
@@ -79,15 +79,12 @@ pub(super) fn run(
         *report = Transfer::of(&status, &plan, &leader, Some(committed.index));
         Ok((!plan.is_met_by(&leader)).then(|| {
             let choice = chosen(&plan.choice);
-            let why = tr!(
-                "the lead was given away, and the election went another way: who was asked to take \
-                 it was lost, or too slow"
-            );
+            let why = tr!("leader-transfer-missed-cause");
             Failure::new(
                 ErrorCode::LeaderElsewhere,
-                tr!("{leader} leads, and not {choice}", leader, choice),
+                tr!("leader-transfer-missed", leader, choice),
                 why,
-                tr!("look at `quorumcall cluster status`, then ask again"),
+                tr!("leader-transfer-missed-remedy"),
             )
         }))
     })
@@ -118,9 +115,9 @@ impl fmt::Display for Place {
 fn chosen(choice: &LeaderChoice) -> String {
     match choice {
         LeaderChoice::Node(node) => node_at(node.0, None),
-        LeaderChoice::Site(site) => tr!("a node of {site}", site),
-        LeaderChoice::NotNode(node) => tr!("another node than {node}", node = node.0),
-        LeaderChoice::NotSite(site) => tr!("a node of another site than {site}", site),
+        LeaderChoice::Site(site) => tr!("leader-target-site", site),
+        LeaderChoice::NotNode(node) => tr!("leader-target-other-node", node = node.0),
+        LeaderChoice::NotSite(site) => tr!("leader-target-other-site", site),
     }
 }
 
@@ -136,14 +133,11 @@ struct TransferPlan {
 impl TransferPlan {
     fn make(status: &Status, args: &TransferLeaderArgs) -> Result<Self, Failure> {
         let leader = status.leader.ok_or_else(|| {
-            let remedy = tr!(
-                "see with `quorumcall cluster status` whether a majority of the nodes is up; ask \
-                 again when one leads"
-            );
+            let remedy = tr!("leader-transfer-no-leader-remedy");
             Failure::new(
                 ErrorCode::Unavailable,
-                tr!("no node leads, so none can hand over"),
-                tr!("the node that answers knows of no leader"),
+                tr!("leader-transfer-no-leader"),
+                tr!("leader-transfer-no-leader-cause"),
                 remedy,
             )
         })?;
@@ -160,14 +154,14 @@ impl TransferPlan {
         if !is_there {
             let (what, why, remedy) = match &args.to_site {
                 Some(site) => (
-                    tr!("there is no site {site}", site),
-                    tr!("the cluster has no such site"),
-                    tr!("`quorumcall site list` shows what there is"),
+                    tr!("site-not-found", site),
+                    tr!("leader-transfer-unknown-site"),
+                    tr!("site-not-found-remedy"),
                 ),
                 None => (
-                    tr!("there is no node {node}", node = args.to.unwrap_or_default()),
-                    tr!("the cluster has no such node"),
-                    tr!("`quorumcall node list` shows what there is"),
+                    tr!("node-not-found", node = args.to.unwrap_or_default()),
+                    tr!("leader-transfer-unknown-node"),
+                    tr!("leader-transfer-unknown-node-remedy"),
                 ),
             };
             return Err(Failure::new(ErrorCode::NotFound, what, why, remedy));
@@ -184,12 +178,7 @@ impl TransferPlan {
 
     fn returns(&self) -> String {
         self.returns_to.as_ref().map_or_else(String::new, |(site, priority)| {
-            let why = tr!(
-                "{site} has leader priority {priority}, which is higher: the lead goes there when it \
-                 has been elsewhere for a minute. To keep it away, drain {site} or lower its priority.",
-                site,
-                priority
-            );
+            let why = tr!("leader-transfer-priority-warning", site, priority);
             format!("{why}\n")
         })
     }
@@ -198,13 +187,8 @@ impl TransferPlan {
         let Self { from, term, choice, .. } = self;
         format!(
             "{}\n{}\n{}",
-            tr!(
-                "{from} leads in term {term}; {choice} takes over.",
-                from,
-                term,
-                choice = chosen(choice)
-            ),
-            tr!("For some milliseconds nothing is written; callers and agents notice nothing."),
+            tr!("leader-transfer-plan", from, term, choice = chosen(choice)),
+            tr!("leader-transfer-impact"),
             self.returns()
         )
     }
@@ -254,10 +238,10 @@ impl Transfer {
         let moved = leader.node != from.node;
         let text = match moved {
             true => {
-                let now = tr!("{leader} leads now; before, it was {from}", leader, from);
+                let now = tr!("leader-transferred", leader, from);
                 format!("{now}\n{}", plan.returns())
             }
-            false => format!("{}\n", tr!("{leader} leads, as before", leader)),
+            false => format!("{}\n", tr!("leader-unchanged", leader)),
         };
         Self {
             freshness: status.freshness().clone(),

@@ -65,8 +65,8 @@ impl Plan for UpgradePlan {
     fn name(&self) -> String {
         let now = self.now;
         match self.next {
-            Some(next) => tr!("rules: version {now} → {next}", now, next),
-            None => tr!("rules: version {now}", now),
+            Some(next) => tr!("upgrade-level-change", now, next),
+            None => tr!("upgrade-level", now),
         }
     }
 
@@ -75,7 +75,7 @@ impl Plan for UpgradePlan {
             right("NODE"),
             left("SITE"),
             left("STATE"),
-            left("PROGRAM"),
+            left("VERSION"),
             right("RULES"),
         ]);
         for node in &self.nodes {
@@ -88,12 +88,7 @@ impl Plan for UpgradePlan {
             ]);
         }
         let then = match self.next {
-            Some(next) => tr!(
-                "rules: version {now} → {next}. There is no way back: a program that does not know \
-                 version {next} stops from then on.",
-                now = self.now,
-                next
-            ),
+            Some(next) => tr!("upgrade-plan-irreversible", now = self.now, next),
             None => self.name(),
         };
         format!("{}\n{then}\n", table.text("no nodes"))
@@ -101,29 +96,16 @@ impl Plan for UpgradePlan {
 
     fn obstacle(&self) -> Option<Failure> {
         let failure = |why: String, remedy: &str| {
-            Failure::new(
-                ErrorCode::Precondition,
-                tr!("the upgrade is not finished, and cannot be now"),
-                why,
-                remedy,
-            )
+            Failure::new(ErrorCode::Precondition, tr!("upgrade-blocked"), why, remedy)
         };
         match (self.state, self.next) {
             ("unknown", _) => Some(failure(
-                tr!("the node that answers runs a program that does not know of upgrades").into(),
-                tr!("upgrade that node first, or ask one that runs the new program: --endpoint \
-                     HOST:PORT"),
+                tr!("upgrade-node-too-old-cause").into(),
+                tr!("upgrade-node-too-old-remedy"),
             )),
             ("waits", Some(next)) => Some(failure(
-                tr!(
-                    "version {next} of the rules waits for {nodes}",
-                    next,
-                    nodes = named(&self.waits_for)
-                ),
-                tr!(
-                    "install the new program there and start it; if it is gone for good, let a new \
-                     machine join first, then `quorumcall node remove` the old one. Then ask again"
-                ),
+                tr!("upgrade-blocked-cause", next, nodes = named(&self.waits_for)),
+                tr!("upgrade-blocked-remedy"),
             )),
             _ => None,
         }
@@ -134,21 +116,18 @@ impl Plan for UpgradePlan {
     }
 
     fn sign(&self) -> String {
-        format!(" {}", tr!("shows which rules are in force"))
+        format!(" {}", tr!("upgrade-level-hint"))
     }
 
     fn doubt(&self) -> String {
-        tr!("whether the upgrade is finished").into()
+        tr!("upgrade-in-doubt").into()
     }
 
     fn told(&self, outcome: &Outcome) -> String {
         match self.next {
             None => {
                 let now = self.now;
-                let all = tr!(
-                    "version {now} of the rules is in force, and no program here knows a later one",
-                    now
-                );
+                let all = tr!("upgrade-nothing-to-finalise", now);
                 format!("{all}\n")
             }
             Some(_) => format!("{}: {}\n", self.name(), outcome.words()),
@@ -176,7 +155,7 @@ pub(super) fn run(
     let proposal = Proposal {
         text: plan.text(),
         obstacle,
-        ask: Ask::YesOrNo(tr!("Put version {next} of the rules into force?", next)),
+        ask: Ask::YesOrNo(tr!("upgrade-confirm", next)),
         needs_reason: true,
         report: Report::planned(plan),
     };

@@ -3,7 +3,7 @@
 //! Help and hints are generated from the same [table](super::bindings), and commands are described
 //! by the CLI's own help, so they cannot diverge.
 
-use language::fixed;
+use language::{fixed, tr};
 
 use super::bindings::ACTIONS;
 use super::demonstration::DemoFault;
@@ -124,7 +124,7 @@ pub(crate) struct Action {
     pub keys: &'static [KeyPress],
     pub on: On,
     pub does: Does,
-    /// A short label for hints. The prefix `key: ` disambiguates a word for translation.
+    /// A short label for hints.
     pub(super) name: &'static str,
     /// A one-sentence description for help. Empty for commands, which use the CLI's help.
     pub(super) says: &'static str,
@@ -133,7 +133,11 @@ pub(crate) struct Action {
 impl Action {
     /// Returns the localised label for hints.
     pub(crate) fn name(&self) -> &'static str {
-        language::in_context(self.name)
+        match self.name {
+            // The label "open" is translated as an adjective.
+            "open" => tr!("key-open"),
+            name => fixed(name),
+        }
     }
 
     /// Returns the help sentence. For a command it includes the command line, with `row` filled in

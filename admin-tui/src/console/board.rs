@@ -61,7 +61,7 @@ impl Board {
         let token = freshness.as_ref().and_then(|freshness| freshness.token);
         let epoch = token.unwrap_or_default().epoch;
         let freshness = Freshness::of(freshness)?;
-        let cluster = cluster.ok_or_else(|| incomplete(tr!("does not describe the cluster")))?;
+        let cluster = cluster.ok_or_else(|| incomplete(tr!("response-missing-cluster")))?;
         note_zone(&cluster.time_zone);
         let nodes = NodeRow::all(cluster.nodes, &freshness);
         let sites = cluster.sites.into_iter().map(|site| SiteRow::of(site, &nodes, &freshness));

@@ -94,12 +94,12 @@ pub(super) fn take(model: &mut Model, story: Story, effects: &mut Vec<Effect>) {
 /// Injects a fault, unless a site is still out of service.
 pub(super) fn lose(model: &mut Model, mishap: DemoFault, effects: &mut Vec<Effect>) {
     match out(model) {
-        Some(site) => model.say(tr!("{site} is still out", site)),
+        Some(site) => model.say(tr!("console-demo-site-still-down", site)),
         None => {
             effects.push(Effect::Lose(mishap));
             model.say(match mishap {
-                DemoFault::Killed => tr!("the leader's city is being killed …"),
-                DemoFault::CutOff => tr!("the leader's city is being cut off …"),
+                DemoFault::Killed => tr!("console-demo-killing"),
+                DemoFault::CutOff => tr!("console-demo-partitioning"),
             });
         }
     }
@@ -122,7 +122,7 @@ pub(super) fn offer(model: &mut Model) {
     let is_due = now.saturating_sub(spectacle.calm) >= SUGGESTION_DELAY && !spectacle.is_offered;
     if is_due && is_free && is_first {
         spectacle.is_offered = true;
-        model.say(tr!("Press K to lose a city, and see what becomes of its callers"));
+        model.say(tr!("console-demo-hint"));
     }
 }
 

@@ -201,15 +201,13 @@ pub(super) fn read(
     match loss {
         Loss::Drill(number) => {
             let report = drill_report(conversation, *number).map_err(|failure| match *number {
-                LAST_DRILL if failure.code == ErrorCode::NotFound => Failure {
-                    why: tr!("there was no drill yet: D in cities (2) rehearses the loss of one")
-                        .into(),
-                    ..failure
-                },
+                LAST_DRILL if failure.code == ErrorCode::NotFound => {
+                    Failure { why: tr!("console-no-drills").into(), ..failure }
+                }
                 _ => failure,
             });
             let api::DrillReport { drill, deviations, .. } = report?;
-            let drill = drill.ok_or_else(|| incomplete(tr!("does not say what was measured")))?;
+            let drill = drill.ok_or_else(|| incomplete(tr!("response-missing-drill-results")))?;
             Ok(Course::of_drill(drill, deviations))
         }
         Loss::Drain(site) => {
@@ -222,9 +220,9 @@ pub(super) fn read(
             found.ok_or_else(|| {
                 Failure::new(
                     ErrorCode::NotFound,
-                    tr!("nothing is known of a loss of {site}", site),
-                    tr!("no node has kept that {site} was lost within a day", site),
-                    tr!("`quorumcall site show {site}` shows how it is now", site),
+                    tr!("console-no-site-failure", site),
+                    tr!("console-no-site-failure-cause", site),
+                    tr!("console-no-site-failure-remedy", site),
                 )
             })
         }

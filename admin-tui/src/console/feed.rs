@@ -101,7 +101,7 @@ pub(super) async fn follow(
                 failed = if told_anything { 1 } else { failed + 1 };
                 at += steps;
                 let (silent, asked) = (named(&node.0), named(&all[at % all.len()].0));
-                let words = tr!("{silent} was silent, so {asked} was asked", silent, asked);
+                let words = tr!("console-feed-switched", silent, asked);
                 if told.send(Message::Noted(words)).await.is_err() {
                     return None;
                 }
@@ -111,11 +111,11 @@ pub(super) async fn follow(
                 failed = if told_anything { 1 } else { failed + 1 };
                 let bars = matches!(error, Some(ClientError::NotPermitted { .. }));
                 let why = error.map_or_else(
-                    || tr!("no answer").to_owned(),
+                    || tr!("console-feed-no-response").to_owned(),
                     |error| received(&error.to_string()).into_owned(),
                 );
                 let why = match nodes.is_by_ssh && !bars {
-                    true => tr!("log in at another machine ({why})", why),
+                    true => tr!("console-feed-log-in-elsewhere", why),
                     false => format!("{}: {why}", named(&node.0)),
                 };
                 (why, bars)
@@ -133,7 +133,7 @@ pub(super) async fn follow(
 
 /// Returns an endpoint's display name.
 fn named(endpoint: &str) -> &str {
-    if endpoint == THIS_MACHINE { tr!("the node of this machine") } else { endpoint }
+    if endpoint == THIS_MACHINE { tr!("console-feed-local-node") } else { endpoint }
 }
 
 /// The node being followed, and its alternatives.

@@ -41,11 +41,11 @@ impl Figure {
         tone: Tone,
     ) -> Self {
         let word = match (value, tone) {
-            (None, _) => tr!("no data"),
-            (_, Tone::Dim) => tr!("too few yet"),
-            (_, Tone::Critical) => tr!("act"),
-            (_, Tone::Warning) => tr!("look"),
-            _ => tr!("well"),
+            (None, _) => tr!("value-no-data"),
+            (_, Tone::Dim) => tr!("console-figure-few-samples"),
+            (_, Tone::Critical) => tr!("console-figure-critical"),
+            (_, Tone::Warning) => tr!("console-figure-warning"),
+            _ => tr!("console-figure-ok"),
         };
         let tone = if value.is_none() { Tone::Dim } else { tone };
         Self { name, value, text, target, tone, word }
@@ -53,9 +53,9 @@ impl Figure {
 
     /// Marks the value as unknown, showing the last known value beside it.
     pub(crate) fn forget(&mut self) {
-        self.target = tr!("last known: {value}", value = self.text);
+        self.target = tr!("console-figure-last-known", value = self.text);
         (self.value, self.text) = (None, fixed("unknown").into());
-        (self.tone, self.word) = (Tone::Warning, tr!("no data"));
+        (self.tone, self.word) = (Tone::Warning, tr!("value-no-data"));
     }
 }
 
@@ -118,31 +118,31 @@ pub(crate) fn figures(board: &Board) -> [Figure; KPI_COUNT] {
     let has_broken_line = board.lines.iter().any(LinkRow::is_broken);
     [
         Figure::new(
-            tr!("service level"),
+            tr!("console-figure-service-level"),
             level.per_mille(),
             percent(level),
-            tr!("at least {target} %", target),
+            tr!("console-target-service-level", target),
             level_tone(level, target),
         ),
         Figure::new(
-            tr!("longest wait"),
+            tr!("console-figure-longest-wait"),
             Some(longest.map_or(0, |(wait, ..)| wait)),
             duration(longest.map_or(0, |(wait, ..)| round_for_display(wait))),
             match longest {
                 Some((_, within, queue)) => {
-                    tr!("at most {wait} in {queue}", wait = duration(within), queue)
+                    tr!("console-target-longest-wait", wait = duration(within), queue)
                 }
-                None => tr!("nobody waits").into(),
+                None => tr!("queue-empty").into(),
             },
             longest_tone,
         ),
         Figure::new(
-            tr!("waiting"),
+            tr!("label-waiting"),
             Some(waiting),
             waiting.to_string(),
             match before.answered {
-                0 => tr!("no rate of answers yet").into(),
-                _ => tr!("at most {can_wait}, by the rate of answers", can_wait),
+                0 => tr!("console-target-no-answer-rate").into(),
+                _ => tr!("console-target-waiting", can_wait),
             },
             match before.answered {
                 _ if board.queues.iter().any(|queue| queue.unserved > 0) => Tone::Critical,
@@ -151,17 +151,17 @@ pub(crate) fn figures(board: &Board) -> [Figure; KPI_COUNT] {
             },
         ),
         Figure::new(
-            tr!("abandoned"),
+            tr!("console-figure-abandoned"),
             abandoned.per_mille(),
             percent(abandoned),
-            tr!("at most 5 %").into(),
+            tr!("console-target-abandoned").into(),
             abandoned_tone,
         ),
         Figure::new(
-            tr!("agents busy"),
+            tr!("console-figure-agents-busy"),
             occupancy.per_mille(),
-            tr!("{some} of {all}", some = busy, all = busy + free),
-            tr!("at most 85 %").into(),
+            tr!("console-count-of-total", some = busy, all = busy + free),
+            tr!("console-target-agents-busy").into(),
             match occupancy.per_mille() {
                 Some(1_000) => Tone::Critical,
                 Some(busy) if busy > OCCUPANCY_PER_MILLE_MAX => Tone::Warning,
@@ -169,12 +169,12 @@ pub(crate) fn figures(board: &Board) -> [Figure; KPI_COUNT] {
             },
         ),
         Figure::new(
-            tr!("cities"),
+            tr!("kind-sites"),
             Some(serve),
-            tr!("{some} of {all}", some = serve, all = cities),
+            tr!("console-count-of-total", some = serve, all = cities),
             match serve == cities && has_broken_line {
-                true => tr!("a line between them is broken").into(),
-                false => tr!("all in service").into(),
+                true => tr!("console-sites-link-down").into(),
+                false => tr!("console-sites-all-in-service").into(),
             },
             match board.sites.iter().any(is_gone) {
                 true => Tone::Critical,

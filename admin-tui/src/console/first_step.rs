@@ -41,7 +41,7 @@ pub(super) fn prepare(model: &mut Model, effects: &mut Vec<Effect>) {
     };
     let Some(alarm) = alarm else { return reject_without_row(model) };
     let Some(line) = of(model, &alarm) else {
-        return model.refuse(tr!("this release does not know such alarms"));
+        return model.refuse(tr!("console-alarm-kind-unknown"));
     };
     match line.strip_suffix('_') {
         Some(begun) => model.entry = Some(Entry::Line(TextInput::new(begun), None)),

@@ -252,9 +252,9 @@ pub(super) fn carry_out(model: &mut Model, text: &str, effects: &mut Vec<Effect>
         PromptLine::StepDown => match model.elevated.take() {
             Some(elevated) => {
                 effects.push(Effect::StepDown(elevated.number));
-                model.say(tr!("read-only again"));
+                model.say(tr!("console-write-access-dropped"));
             }
-            None => model.say(tr!("this session is read-only already")),
+            None => model.say(tr!("console-already-read-only")),
         },
         PromptLine::Find(words) => find(model, words, effects),
         PromptLine::Read(words) => open(model, View::Page(vec![words]), effects),
@@ -278,13 +278,11 @@ fn find(model: &mut Model, words: Vec<String>, effects: &mut Vec<Effect>) {
 fn run(model: &mut Model, words: Vec<String>, effects: &mut Vec<Effect>) {
     if !can_run_command(model, &words) && typed::has_plan(&words) {
         open(model, View::for_plan(words), effects);
-        model.say(tr!("this session is read-only: E asks for the right to carry out this plan"));
+        model.say(tr!("console-read-only-plan"));
     } else if !can_run_command(model, &words) {
         reject_read_only(model);
     } else if model.tasks().iter().any(|task| task.line == words) {
-        model.refuse(tr!(
-            "that is under way already: its plan comes as soon as the cluster answers"
-        ));
+        model.refuse(tr!("console-plan-pending"));
     } else {
         begin(model, words, effects);
     }
@@ -292,14 +290,14 @@ fn run(model: &mut Model, words: Vec<String>, effects: &mut Vec<Effect>) {
 
 /// Reports that the session is read-only.
 fn reject_read_only(model: &mut Model) {
-    model.refuse(tr!("this session is read-only: E asks for the right to change something"));
+    model.refuse(tr!("console-read-only"));
 }
 
 /// Returns whether the session may run a command. Acknowledging an alarm hides nothing, and so
 /// needs no elevation.
 fn can_run_command(model: &Model, words: &[String]) -> bool {
     model.elevation_left_ms().is_some()
-        || words.starts_with(&["alarm".into(), "acknowledge".into()])
+        || matches!(words, [noun, verb, ..] if noun == "alarm" && (verb == "acknowledge" || verb == "ack"))
 }
 
 /// Starts the command whose plan is open. The command shows a fresh plan and asks for confirmation.
@@ -365,8 +363,8 @@ fn shortcut(model: &mut Model, key: KeyPress, effects: &mut Vec<Effect>) {
             model.points = !model.points;
             effects.push(Effect::Point(model.points));
             model.say(match model.points {
-                true => tr!("the mouse chooses rows; P leaves it to the terminal"),
-                false => tr!("the mouse selects text, as elsewhere; P takes it back"),
+                true => tr!("console-mouse-selects-rows"),
+                false => tr!("console-mouse-selects-text"),
             });
         }
         Does::Line(line) => prepare(model, line, effects),
@@ -420,7 +418,7 @@ fn show_outcome(model: &mut Model, effects: &mut Vec<Effect>) {
     }
     let last = || all.last().map(|(_, number)| *number);
     let Some(number) = unclear.map(|outcome| outcome.number).or_else(last) else {
-        return model.say(tr!("no command was carried out in this session before that"));
+        return model.say(tr!("console-no-earlier-command"));
     };
     if let Some(outcome) = model.outcomes.iter_mut().find(|outcome| outcome.number == number) {
         outcome.is_seen = true;
@@ -444,19 +442,15 @@ fn copy(model: &mut Model, effects: &mut Vec<Effect>) {
     let at = last.map_or(0, |(_, at)| (at + 1) % fields.len());
     let text = fields.swap_remove(at);
     model.copied = Some((spot, at));
-    model.say(tr!("copied, if this terminal lets programs do that: {text}", text));
+    model.say(tr!("console-copied-text", text));
     effects.push(Effect::Copy(text));
 }
 
 /// Copies a multi-line text, if there is one.
 fn copy_text(model: &mut Model, text: Option<String>, effects: &mut Vec<Effect>) {
-    let Some(text) = text else { return model.refuse(tr!("nothing is there yet")) };
+    let Some(text) = text else { return model.refuse(tr!("console-nothing-to-copy")) };
     let lines = text.lines().count();
-    model.say(tr!(
-        "copied, if this terminal lets programs do that: {lines} line"
-            | "copied, if this terminal lets programs do that: {lines} lines",
-        lines
-    ));
+    model.say(tr!("console-copied-lines", lines));
     effects.push(Effect::Copy(text));
 }
 
@@ -465,7 +459,7 @@ fn undo(model: &mut Model, effects: &mut Vec<Effect>) {
     let Some(selected) = model.selected() else { return reject_without_row(model) };
     match view::undo(model, &selected) {
         Some(line) => _ = carry_out(model, &line, effects),
-        None => model.refuse(tr!("nothing takes that back")),
+        None => model.refuse(tr!("console-cannot-undo")),
     }
 }
 
@@ -473,10 +467,7 @@ fn quit(model: &mut Model, effects: &mut Vec<Effect>) {
     if !model.tasks().is_empty() && !model.leaving {
         model.leaving = true;
         let count = model.tasks().len();
-        return model.refuse(tr!(
-            "{count} under way: what has begun continues, the rest is not done; q again leaves",
-            count
-        ));
+        return model.refuse(tr!("console-quit-confirm", count));
     }
     effects.push(Effect::Quit);
 }

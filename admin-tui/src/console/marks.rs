@@ -34,9 +34,7 @@ pub(super) fn mark_range(model: &mut Model) {
     let from = last.and_then(at);
     // Not all rows in the range are loaded.
     if last.is_some() && from.is_none() && ids.len() < total {
-        return model.refuse(tr!(
-            "the row that was marked last is too far away: filter the list, and * marks all of it"
-        ));
+        return model.refuse(tr!("console-mark-range-too-long"));
     }
     let from = from.unwrap_or(to);
     let range = ids[from.min(to)..=from.max(to)].to_vec();
@@ -64,11 +62,7 @@ pub(super) fn catch_up(model: &mut Model) {
     let Some((ids, total)) = loaded_row_ids(model, &place) else { return };
     if total > MARKED_MAX {
         let max = MARKED_MAX;
-        model.refuse(tr!(
-            "{total} rows are too many to be marked: filter them to {max}",
-            total,
-            max
-        ));
+        model.refuse(tr!("console-mark-too-many", total, max));
     } else if ids.len() < total {
         return;
     } else {
@@ -111,7 +105,7 @@ fn begin_marking(model: &mut Model) -> Place {
 fn add_marks(model: &mut Model, place: &mut Place, ids: Vec<String>) -> bool {
     let new = ids.iter().filter(|id| !place.marked.contains(*id)).count();
     if place.marked.len() + new > MARKED_MAX {
-        model.refuse(tr!("at most {count} rows can be marked", count = MARKED_MAX));
+        model.refuse(tr!("console-mark-limit", count = MARKED_MAX));
         return false;
     }
     place.last_marked = ids.last().cloned();

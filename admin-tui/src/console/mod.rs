@@ -139,17 +139,9 @@ pub fn run(
     notes: mpsc::UnboundedReceiver<String>,
 ) -> Result<(), Failure> {
     let (why, remedy) = if !io::stdin().is_terminal() || !io::stdout().is_terminal() {
-        (
-            tr!("standard input and output are no terminal"),
-            tr!("start it in a terminal, over SSH with `ssh -t`; programs use `-o json`"),
-        )
+        (tr!("console-no-terminal-cause"), tr!("console-no-terminal-remedy"))
     } else if is_dumb() {
-        (
-            tr!("this terminal cannot draw: TERM is `dumb`"),
-            tr!(
-                "use the command line, such as `quorumcall cluster status --watch`, or another terminal"
-            ),
-        )
+        (tr!("console-dumb-terminal-cause"), tr!("console-dumb-terminal-remedy"))
     } else {
         let look = args.look();
         if !look.unicode {
@@ -158,7 +150,7 @@ pub fn run(
         }
         return session::run(options, look, args.clone(), notes);
     };
-    Err(Failure::new(ErrorCode::NoTerminal, tr!("the console was not opened"), why, remedy))
+    Err(Failure::new(ErrorCode::NoTerminal, tr!("console-open-failed"), why, remedy))
 }
 
 #[cfg(test)]

@@ -59,7 +59,7 @@ pub(super) fn closer(model: &mut Model, effects: &mut Vec<Effect>) {
     }
     match view::closer(model, &list, &id) {
         Some(view) => open(model, view, effects),
-        None => model.say(tr!("the row says all that is known")),
+        None => model.say(tr!("console-no-details")),
     }
 }
 
@@ -131,7 +131,7 @@ pub(super) fn sort_by(model: &mut Model, column: usize) {
     let orders = orders(model, &place);
     // Column 0 is the default order, and is always available.
     if orders.is_empty() || column > 0 && !orders.contains(&column) {
-        return model.refuse(tr!("the list cannot be sorted by this column"));
+        return model.refuse(tr!("console-column-not-sortable"));
     }
     place.descending = place.order == column && !place.descending;
     place.order = column;
@@ -176,11 +176,11 @@ pub(super) fn reject_without_row(model: &mut Model) {
     let place = model.place();
     let has_rows = view::listing(model, model.view(), &place).is_none_or(|list| list.is_loaded());
     if !has_rows {
-        return model.refuse(tr!("the list is not there yet: press the key when you see it"));
+        return model.refuse(tr!("console-list-loading"));
     }
     if place.selected.is_none() {
-        return model.refuse(tr!("no row is selected: choose one, if there is any"));
+        return model.refuse(tr!("console-no-row-selected"));
     }
     model.set_list_state(Place { is_new: true, ..place });
-    model.refuse(tr!("that row has left the list: the cursor is on the next one now"));
+    model.refuse(tr!("console-row-gone"));
 }

@@ -2,7 +2,7 @@
 //! and this console's commands.
 
 use client::labels::{drilled_now, drilled_site};
-use language::{fixed, in_context, tr};
+use language::{fixed, tr};
 use proto::api::v1 as api;
 use proto::stored::v1 as stored;
 
@@ -41,7 +41,7 @@ impl Operation {
     pub(crate) fn kind_text(&self) -> &'static str {
         match self.kind {
             // Translate "move" as a noun here; as a key's label it is a verb.
-            "move" => in_context("operation: move"),
+            "move" => tr!("console-operation-move"),
             kind => fixed(kind),
         }
     }
@@ -60,12 +60,12 @@ impl Operation {
             kind: "drill",
             what: number.clone(),
             progress: match report.deviations.len() {
-                0 => tr!("{site}: went as it should", site),
+                0 => tr!("console-drill-passed", site),
                 count => {
-                    tr!("{count} deviation in {site}" | "{count} deviations in {site}", count, site)
+                    tr!("console-drill-deviations", count, site)
                 }
             },
-            ends: tr!("{duration} ago", duration = duration(now_ms.saturating_sub(ended_ms))),
+            ends: tr!("time-ago", duration = duration(now_ms.saturating_sub(ended_ms))),
             ends_ms: Some(ended_ms),
             tone: Tone::Dim,
             undo: None,
@@ -80,11 +80,8 @@ impl Operation {
         (ago_ms < ISLAND_LISTED_MS).then(|| Self {
             kind: "island",
             what: site.clone(),
-            progress: tr!(
-                "handed back {calls} call" | "handed back {calls} calls",
-                calls = closed + live
-            ),
-            ends: tr!("{duration} ago", duration = duration(ago_ms)),
+            progress: tr!("console-island-merged", calls = closed + live),
+            ends: tr!("time-ago", duration = duration(ago_ms)),
             ends_ms: Some(*at_ms),
             tone: Tone::Dim,
             undo: None,
@@ -96,7 +93,7 @@ impl Operation {
     pub(crate) fn for_command(number: u64, progress: String) -> Self {
         Self {
             kind: "here",
-            what: tr!("command {number}", number),
+            what: tr!("console-operation-command", number),
             progress,
             ends: String::new(),
             ends_ms: None,
@@ -130,7 +127,7 @@ pub(crate) fn operations(
             kind: "island",
             what: island.site.clone(),
             progress: island.progress(),
-            ends: tr!("when the city serves").into(),
+            ends: tr!("console-ends-on-recovery").into(),
             ends_ms: None,
             tone: Tone::Warning,
             undo: (island.state == "serves")
@@ -146,19 +143,14 @@ pub(crate) fn operations(
             kind: "drain",
             what: site.id.clone(),
             progress: match is_drained {
-                true => tr!("drained").into(),
-                false => tr!(
-                    "{engaged} left there, {waiting} waits"
-                        | "{engaged} left there, {waiting} wait",
-                    waiting,
-                    engaged
-                ),
+                true => tr!("state-drained").into(),
+                false => tr!("console-drain-progress", waiting, engaged),
             },
             ends: match drain.deadline_passed || is_drained {
                 // The site was unhealthy at expiry, so an operator must lift the cordon.
-                _ if drain.expired => tr!("expired: cordon stays").into(),
-                false => tr!("deadline in {time}", time = left(drain.deadline_ms)),
-                true => tr!("cordon lifts in {time}", time = left(drain.expiry_ms)),
+                _ if drain.expired => tr!("console-drain-expired").into(),
+                false => tr!("console-drain-deadline", time = left(drain.deadline_ms)),
+                true => tr!("console-drain-expires", time = left(drain.expiry_ms)),
             },
             ends_ms: Some(if drain.deadline_passed || is_drained {
                 drain.expiry_ms
@@ -176,8 +168,8 @@ pub(crate) fn operations(
         all.push(Operation {
             kind: "closed",
             what: queue.id.clone(),
-            progress: tr!("takes no new contacts").into(),
-            ends: tr!("in {time}", time = left(until)),
+            progress: tr!("console-queue-closed-progress").into(),
+            ends: tr!("console-ends-in", time = left(until)),
             ends_ms: Some(until),
             tone: Tone::Warning,
             undo: Some(command_words(&["queue", "reopen", &queue.id])),
@@ -190,13 +182,13 @@ pub(crate) fn operations(
         let joins = node.state == "joining" || !is_as_meant;
         if joins || node.leaving {
             let lag = match node.lag {
-                Some(lag) => tr!("{lag} entries behind" | "{lag} entries behind", lag),
-                None => tr!("not heard of yet").into(),
+                Some(lag) => tr!("console-node-entries-behind", lag),
+                None => tr!("console-node-not-seen").into(),
             };
             let number = node.id.to_string();
             all.push(Operation {
                 kind: if node.leaving { "retire" } else { "join" },
-                what: tr!("node {node}", node = number),
+                what: tr!("node-numbered", node = number),
                 // Put the role last, since a standard terminal truncates the end.
                 progress: format!("{}, {lag}: {}", node.site, node.role_text()),
                 ends: String::new(),
@@ -212,8 +204,8 @@ pub(crate) fn operations(
         all.push(Operation {
             kind: "token",
             what: token.id.to_string(),
-            progress: tr!("a node may join at {site}", site = token.site),
-            ends: tr!("in {time}", time = left(token.expires_ms)),
+            progress: tr!("console-token-progress", site = token.site),
+            ends: tr!("console-ends-in", time = left(token.expires_ms)),
             ends_ms: Some(token.expires_ms),
             tone: Tone::Plain,
             undo: Some(command_words(&["cluster", "revoke-token", &token.id.to_string()])),
@@ -227,8 +219,8 @@ pub(crate) fn operations(
         Some(Operation {
             kind: "move",
             what: if others > 0 { format!("{} +{others}", first.id) } else { first.id.clone() },
-            progress: tr!("serves {queues}", queues = first.queues_text()),
-            ends: tr!("back in {time}", time = left(first.moved.as_ref()?.until_ms)),
+            progress: tr!("agent-plan-serves", queues = first.queues_text()),
+            ends: tr!("console-move-ends", time = left(first.moved.as_ref()?.until_ms)),
             ends_ms: first.moved.as_ref().map(|moved| moved.until_ms),
             tone: Tone::Plain,
             undo: Some(command_words(&[&["agent", "end-move"][..], &ids[..]].concat())),
@@ -259,7 +251,7 @@ fn moves<'a>(board: &'a Board, trail: &'a [Act]) -> Vec<(Option<&'a str>, Vec<&'
 /// Formats a one-line banner for a running drill.
 pub(crate) fn drill_banner(drill: &stored::Drill, now_ms: u64) -> String {
     let Operation { what, progress, ends, .. } = drill_operation(drill, now_ms);
-    tr!("DRILL {what}: {progress}, ends {ends}", what, progress, ends)
+    tr!("console-drill-summary", what, progress, ends)
 }
 
 fn drill_operation(drill: &stored::Drill, now_ms: u64) -> Operation {
@@ -269,12 +261,12 @@ fn drill_operation(drill: &stored::Drill, now_ms: u64) -> Operation {
         kind: "drill",
         what: number.clone(),
         progress: match fails {
-            true => tr!("{site} is lost on purpose", site),
-            false => tr!("{site} comes back", site),
+            true => tr!("console-drill-site-down", site),
+            false => tr!("console-drill-site-recovering", site),
         },
         ends: match fails {
-            true => tr!("in {time}", time = duration(drill.until_ms.saturating_sub(now_ms))),
-            false => tr!("when the city serves").into(),
+            true => tr!("console-ends-in", time = duration(drill.until_ms.saturating_sub(now_ms))),
+            false => tr!("console-ends-on-recovery").into(),
         },
         ends_ms: fails.then_some(drill.until_ms),
         tone: Tone::Critical,

@@ -132,7 +132,7 @@ impl PastEvent {
             match (silent, state) {
                 (Some(_), Some("suspect" | "lost" | "active")) => return false,
                 (Some(city), _) if ends => {
-                    event.what = tr!("{site} answers again", site = city);
+                    event.what = tr!("event-site-reachable", site = city);
                     return true;
                 }
                 _ => {}
@@ -142,7 +142,7 @@ impl PastEvent {
                 return true;
             }
             let Some(alarm) = begun.get(&event.name) else { return true };
-            event.what = tr!("over: {alarm}", alarm);
+            event.what = tr!("event-alarm-cleared", alarm);
             let mut out = cities.iter().filter(|(_, state)| matches!(**state, "suspect" | "lost"));
             let is_of_city =
                 ["node-silent:", "connector-gone:"].iter().any(|kind| event.name.starts_with(kind));
@@ -180,22 +180,17 @@ fn describe_event(index: u64, event: Event) -> Option<EventDescription> {
             };
             let site = &changed.site;
             let what = match state {
-                "suspect" => tr!("{site} does not answer", site),
-                "returning" => tr!("{site} is back", site),
-                "active" => tr!("{site} is in service", site),
-                _ => tr!("{site} is {state}", site, state = fixed(state)),
+                "suspect" => tr!("event-site-suspect", site),
+                "returning" => tr!("event-site-returning", site),
+                "active" => tr!("event-site-in-service", site),
+                _ => tr!("site-is-in-state", site, state = fixed(state)),
             };
             say(what, tone, Some(View::for_object("site", site)), site)
         }
         Event::DrainDeadline(deadline) => {
             let site = &deadline.site;
             let live = deadline.live;
-            let what = tr!(
-                "{site}: the deadline of its drain, {live} goes on"
-                    | "{site}: the deadline of its drain, {live} go on",
-                live,
-                site
-            );
+            let what = tr!("event-drain-deadline", live, site);
             say(what, Tone::Warning, Some(View::for_object("site", site)), site)
         }
         Event::AlarmRaised(alarm) => {
@@ -204,38 +199,32 @@ fn describe_event(index: u64, event: Event) -> Option<EventDescription> {
             say(what, tone, View::of_alarm(&alarm.alarm), &alarm.alarm)
         }
         Event::AlarmCleared(id) => {
-            say(tr!("over: {alarm}", alarm = id), Tone::Good, View::of_alarm(&id), &id)
+            say(tr!("event-alarm-cleared", alarm = id), Tone::Good, View::of_alarm(&id), &id)
         }
         Event::TermStarted(term) => {
             let (node, gap) = (term.leader, duration(term.gap_ms));
             match term.gap_ms {
-                0 => of_node(node, tr!("node {node} leads", node), Tone::Plain),
+                0 => of_node(node, tr!("event-leader-elected", node), Tone::Plain),
                 _ => {
-                    let what = tr!("node {node} leads, after {gap} without a leader", node, gap);
+                    let what = tr!("event-leader-elected-after-gap", node, gap);
                     of_node(node, what, Tone::Warning)
                 }
             }
         }
         Event::NodeAdded(added) => {
             let node = added.node;
-            of_node(node, tr!("node {node} is a member", node), Tone::Plain)
+            of_node(node, tr!("event-node-joined", node), Tone::Plain)
         }
-        Event::NodeRemoved(node) => {
-            of_node(node, tr!("node {node} was removed", node), Tone::Plain)
-        }
-        Event::NodeLost(node) => {
-            of_node(node, tr!("node {node} is lost, with its sessions", node), Tone::Critical)
-        }
+        Event::NodeRemoved(node) => of_node(node, tr!("event-node-removed", node), Tone::Plain),
+        Event::NodeLost(node) => of_node(node, tr!("event-node-lost", node), Tone::Critical),
         Event::DrillStarted(started) => {
             let (drill, site) = (started.drill, &started.site);
-            of_drill(drill, tr!("drill {drill} began: {site} is lost on purpose", drill, site))
+            of_drill(drill, tr!("event-drill-started", drill, site))
         }
-        Event::DrillAborted(drill) => {
-            of_drill(drill, tr!("drill {drill} was ended before its time", drill))
-        }
-        Event::DrillEnded(drill) => of_drill(drill, tr!("drill {drill} is over", drill)),
+        Event::DrillAborted(drill) => of_drill(drill, tr!("event-drill-aborted", drill)),
+        Event::DrillEnded(drill) => of_drill(drill, tr!("event-drill-ended", drill)),
         Event::VersionRaised(version) => {
-            say(tr!("version {version} of the rules", version), Tone::Plain, None, "")
+            say(tr!("event-feature-level", version), Tone::Plain, None, "")
         }
         Event::Audit(record) => {
             let entry = api::AuditEntry { index, record: Some(record), ..Default::default() };
@@ -244,7 +233,7 @@ fn describe_event(index: u64, event: Event) -> Option<EventDescription> {
             // An acknowledgement's reason is the handover note.
             let note = act.reason.filter(|_| act.command == "alarm acknowledge");
             let what = match (act.refused, note) {
-                (Some(refused), _) => tr!("{what}: refused, {code}", what, code = refused.code),
+                (Some(refused), _) => tr!("event-action-rejected", what, code = refused.code),
                 (None, Some(note)) => format!("{what}: {note}"),
                 (None, None) => what,
             };
@@ -263,47 +252,36 @@ fn describe_contact_event(event: stored::ContactEvent) -> Option<EventDescriptio
     let stored::ContactEvent { contact, event } = event;
     let (who, what) = match event? {
         OfContact::Enqueued(new) => {
-            (String::new(), tr!("{contact} waits in {queue}", contact, queue = new.queue))
+            (String::new(), tr!("event-contact-queued", contact, queue = new.queue))
         }
-        OfContact::Queued(queue) => {
-            (String::new(), tr!("{contact} waits again in {queue}", contact, queue))
-        }
+        OfContact::Queued(queue) => (String::new(), tr!("event-contact-requeued", contact, queue)),
         OfContact::Offered(offer) => {
-            let what = tr!("{contact} is offered, from {queue}", contact, queue = offer.queue);
+            let what = tr!("event-contact-offered", contact, queue = offer.queue);
             (offer.agent, what)
         }
         OfContact::OfferEnded(offer) => {
             let (_, how) = labels::offer_end(offer.end());
-            (offer.agent, tr!("{contact} the offer ended: {how}", contact, how))
+            (offer.agent, tr!("event-offer-ended", contact, how))
         }
         OfContact::Connected(talk) => {
             let wait = duration(talk.waited_ms);
-            (talk.agent, tr!("{contact} is answered after {wait}", contact, wait))
+            (talk.agent, tr!("event-contact-answered", contact, wait))
         }
-        OfContact::WrapUpStarted(agent) => {
-            (agent, tr!("{contact} the conversation is over", contact))
-        }
+        OfContact::WrapUpStarted(agent) => (agent, tr!("event-conversation-ended", contact)),
         OfContact::Transferred(passed) => {
             let (from, to) = (passed.from, passed.to);
-            (passed.agent, tr!("{contact} is passed on from {from} to {to}", contact, from, to))
+            (passed.agent, tr!("event-contact-transferred", contact, from, to))
         }
         OfContact::Overflowed(passed) => {
             let (from, to) = (passed.from, passed.to);
-            (String::new(), tr!("{contact} goes from {from} to {to}", contact, from, to))
+            (String::new(), tr!("event-contact-moved", contact, from, to))
         }
-        OfContact::BecameCallback(_) => {
-            (String::new(), tr!("{contact} will be called back", contact))
-        }
-        OfContact::StrandedUntilMs(_) => {
-            (String::new(), tr!("{contact} has lost its front end", contact))
-        }
-        OfContact::OrphanedUntilMs(_) => (
-            String::new(),
-            tr!("{contact} has lost its agent or front end while they talked", contact),
-        ),
+        OfContact::BecameCallback(_) => (String::new(), tr!("event-contact-callback", contact)),
+        OfContact::StrandedUntilMs(_) => (String::new(), tr!("event-contact-stranded", contact)),
+        OfContact::OrphanedUntilMs(_) => (String::new(), tr!("event-contact-orphaned", contact)),
         OfContact::Closed(record) => {
             let (_, how) = labels::outcome(record.outcome());
-            let what = tr!("{contact} is over: {how}", contact, how);
+            let what = tr!("event-contact-closed", contact, how);
             (record.agent.clone().unwrap_or_default(), what)
         }
         _ => return None,

@@ -43,8 +43,8 @@ pub const PROGRAMS: [&str; 17] = [
     "gateway",
     "import",
     "man",
+    "node bootstrap",
     "node check",
-    "node found",
     "node init",
     "node issue",
     "node join",
@@ -93,9 +93,9 @@ pub(crate) fn parse(text: &str) -> Result<PromptLine, String> {
         let is_name = text.trim_start().starts_with("find ");
         is_name.then(|| text.split_whitespace().map(str::to_owned).collect())
     });
-    let words = normalise_words(words.ok_or_else(|| tr!("a quote is not closed"))?);
+    let words = normalise_words(words.ok_or_else(|| tr!("console-unclosed-quote"))?);
     let Some(first) = words.first() else {
-        return Err(tr!("write a command, or the name of a view").into());
+        return Err(tr!("console-prompt-empty").into());
     };
     if let (Some(view), 1) = (view(first), words.len()) {
         return Ok(PromptLine::Go(view));
@@ -106,36 +106,30 @@ pub(crate) fn parse(text: &str) -> Result<PromptLine, String> {
         EXPLAIN => {
             return match words.len() {
                 2 => Ok(PromptLine::Read(words)),
-                _ => Err(tr!("write `explain CODE`, with a code that an error shows").into()),
+                _ => Err(tr!("console-explain-usage").into()),
             };
         }
         THEME => {
             let theme = words.get(1).and_then(|name| Theme::from_str(name, true).ok());
-            let how = tr!("write `theme light`, `theme default` or `theme mono`");
+            let how = tr!("console-theme-usage");
             return theme.map(PromptLine::Theme).ok_or_else(|| how.into());
         }
         _ => {}
     }
     let line = || std::iter::once("quorumcall").chain(words.iter().map(String::as_str));
     if let Some(other) = elsewhere(line()) {
-        return Err(tr!(
-            "`{command}` is for the shell: leave the console, or use another terminal",
-            command = other
-        ));
+        return Err(tr!("console-shell-only-command", command = other));
     }
     let cli = Cli::try_parse_from(line()).map_err(|error| said(&error))?;
     let Options { identity, context, endpoints, watch, .. } = &cli.options;
     if identity.is_some() || context.is_some() || !endpoints.is_empty() {
-        return Err(tr!(
-            "this console speaks to one cluster, as one person: open another one for others"
-        )
-        .into());
+        return Err(tr!("console-single-cluster").into());
     }
     if words.iter().take_while(|word| *word != "--").any(|word| word == "--yes") {
-        return Err(tr!("leave --yes out: it is for scripts, and here the plan comes first").into());
+        return Err(tr!("console-yes-not-allowed").into());
     }
     if watch.is_some() {
-        return Err(tr!("leave --watch out: what is looked at is read again by itself").into());
+        return Err(tr!("console-watch-not-allowed").into());
     }
     match &cli.command {
         // Run these only once; `node wait`, for example, blocks and reports its progress.
@@ -169,7 +163,8 @@ fn elsewhere<'a>(line: impl Iterator<Item = &'a str>) -> Option<&'static str> {
 }
 
 fn view(name: &str) -> Option<View> {
-    if name == "sites" {
+    // The released name of the view.
+    if name == "cities" {
         return Some(View::Sites);
     }
     let views = View::MAIN.into_iter().chain([View::Wall, View::Timeline, View::Help]);
@@ -177,11 +172,11 @@ fn view(name: &str) -> Option<View> {
 }
 
 fn parse_elevate(text: &str) -> Result<PromptLine, String> {
-    let how = tr!("write `elevate 15m REASON`: for how long, and why; the audit trail keeps it");
+    let how = tr!("console-elevate-usage");
     let (duration, reason) = text.trim().split_once(' ').ok_or(how)?;
     let duration: crate::centre_file::Duration = duration.parse().map_err(|_| how)?;
     let reason = Label::new(reason.trim())
-        .map_err(|why| tr!("{why}: say why in fewer words", why = rejection(&why)))?;
+        .map_err(|why| tr!("console-reason-too-long", why = rejection(&why)))?;
     Ok(PromptLine::Elevate(duration.0, reason))
 }
 

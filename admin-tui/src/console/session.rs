@@ -133,9 +133,9 @@ pub(super) fn run(
 fn broken(error: io::Error) -> Failure {
     Failure::new(
         ErrorCode::System,
-        tr!("the console ended"),
-        tr!("the terminal does not work: {error}", error),
-        tr!("start it again; what you started continues in the cluster"),
+        tr!("console-terminal-failed"),
+        tr!("console-terminal-failed-cause", error),
+        tr!("console-terminal-failed-remedy"),
     )
 }
 

@@ -165,7 +165,7 @@ fn agents(place: &Place, skip: u64, size: u32) -> AgentWindow {
     }
     let called = || {
         let states = states.iter().filter(|(state, _)| *state != NOT_READY).cloned();
-        states.chain([("long", tr!("long").to_owned())])
+        states.chain([("long", tr!("console-filter-long").to_owned())])
     };
     window.words = text.iter().take(WORDS_MAX).map(|text| word(text, called())).collect();
     window.text = truncate_search(&text.join(" "));

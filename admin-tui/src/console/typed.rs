@@ -214,7 +214,9 @@ pub(crate) fn suggestions(
     let mut found: Vec<(String, String)> = Vec::new();
     if path.is_empty() && given.is_empty() {
         found.extend(CONSOLE_COMMANDS.map(|(name, about)| (name.into(), fixed(about).into())));
-        let views = View::MAIN.iter().map(|view| (view.name().into(), tr!("a view").into()));
+        let views = View::MAIN
+            .iter()
+            .map(|view| (view.name().into(), tr!("console-completion-view").into()));
         found.extend(views);
     }
     for next in command.get_subcommands().filter(|next| !next.is_hide_set()) {

@@ -344,7 +344,7 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
                 Err(failure)
                     if is_awaited && model.notice.is_none() && *model.view() == View::Audit =>
                 {
-                    model.refuse(tr!("the audit trail is not read: {why}", why = failure.why));
+                    model.refuse(tr!("console-audit-read-failed", why = failure.why));
                 }
                 Err(_) => {}
             }
@@ -387,7 +387,7 @@ pub(crate) fn update(model: &mut Model, now: Duration, message: Message) -> Vec<
             if let Some(before) = before.filter(|_| model.tasks().is_empty()) {
                 effects.push(Effect::StepDown(before.number));
             }
-            model.say(tr!("you may change something now; the header says for how long"));
+            model.say(tr!("console-write-access-granted"));
             execute_plan(model, &mut effects);
         }
         Message::Elevated(Err(failure)) => {
@@ -461,10 +461,10 @@ fn tick(model: &mut Model, effects: &mut Vec<Effect>) {
         if is_idle {
             model.elevated = None;
             effects.push(Effect::StepDown(elevated.number));
-            model.say(tr!("read-only again: nobody touched a key for 5 minutes"));
+            model.say(tr!("console-write-access-idle"));
         } else if model.board().is_some() && model.elevation_left_ms().is_none() {
             model.elevated = None;
-            model.say(tr!("read-only again: the time is over"));
+            model.say(tr!("console-write-access-expired"));
         }
     }
     let now = model.now;
@@ -600,15 +600,15 @@ fn on_lookup_result(model: &mut Model, task: u64, trace: Trace) {
     };
     let is_too_late = now.saturating_sub(outcome.ended_at) >= REQUEST_EXPIRY;
     let became = match trace {
-        Trace::Done => tr!("it was carried out").to_owned(),
-        Trace::Refused(why) => tr!("it was refused: {why}", why),
-        Trace::None if is_too_late => tr!("it was not carried out, and will not be").to_owned(),
+        Trace::Done => tr!("console-trace-applied").to_owned(),
+        Trace::Refused(why) => tr!("console-trace-rejected", why),
+        Trace::None if is_too_late => tr!("console-trace-not-applied").to_owned(),
         Trace::None | Trace::Unheard => return,
     };
     outcome.look_up_at = None;
     if std::mem::take(&mut outcome.is_unclear) {
         let words = format!("{}: {became}", typed(&outcome.line));
-        outcome.text += &format!("\n{}\n", tr!("looked up since: {became}", became));
+        outcome.text += &format!("\n{}\n", tr!("console-trace-result", became));
         model.say(words);
     }
 }

@@ -60,7 +60,7 @@ impl View {
         match self {
             Self::Wallboard => "wallboard",
             Self::Wall => "wall",
-            Self::Sites => "cities",
+            Self::Sites => "sites",
             Self::Queues => "queues",
             Self::Contacts(_) => "contacts",
             Self::Agents => "agents",
@@ -86,11 +86,11 @@ impl View {
                 let words = lines.first().into_iter().flatten().filter(|word| *word != "--");
                 typed(&words.cloned().collect::<Vec<_>>())
             }
-            Self::Outcome(number) => tr!("outcome of command {number}", number),
-            Self::Failover(Loss::Drill(LAST_DRILL)) => tr!("the last drill").to_owned(),
-            Self::Failover(Loss::Drill(number)) => tr!("drill {drill}", drill = number),
-            Self::Failover(Loss::City(site)) => tr!("loss of {site}", site),
-            Self::Failover(Loss::Drain(site)) => tr!("the drain of {site}", site),
+            Self::Outcome(number) => tr!("console-title-outcome", number),
+            Self::Failover(Loss::Drill(LAST_DRILL)) => tr!("console-title-last-drill").to_owned(),
+            Self::Failover(Loss::Drill(number)) => tr!("console-title-drill", drill = number),
+            Self::Failover(Loss::City(site)) => tr!("console-title-site-loss", site),
+            Self::Failover(Loss::Drain(site)) => tr!("console-title-drain", site),
             other => fixed(other.name()).into(),
         }
     }

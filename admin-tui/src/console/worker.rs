@@ -93,7 +93,7 @@ impl DialogTerminal {
 }
 
 fn console_closed_error() -> io::Error {
-    io::Error::other(tr!("the console is closed"))
+    io::Error::other(tr!("console-closed"))
 }
 
 impl Terminal for DialogTerminal {
@@ -131,7 +131,7 @@ impl Terminal for DialogTerminal {
     }
 
     fn progress(&mut self, done: usize, all: usize) {
-        self.say(&tr!("{some} of {all}", some = done, all));
+        self.say(&tr!("console-count-of-total", some = done, all));
     }
 }
 
@@ -159,9 +159,9 @@ pub(super) fn begin(
         to_wait.answer(task, None);
         let failure = Failure::new(
             ErrorCode::System,
-            tr!("the command was not begun; nothing was changed"),
-            tr!("the system gives it no thread: {error}", error),
-            tr!("check the limits of your user (`ulimit -a`)"),
+            tr!("console-command-not-started"),
+            tr!("thread-spawn-failed-cause", error),
+            tr!("thread-spawn-failed-remedy"),
         );
         let ended = Message::Ended { task, text: String::new(), failure: Some(failure) };
         // This runs on the session's own task, which must not block on its own channel.
@@ -174,9 +174,9 @@ pub(super) fn begin(
 fn panic_failure() -> Failure {
     Failure::new(
         ErrorCode::OutcomeUnknown,
-        tr!("the command broke off, and nobody knows whether it was carried out"),
-        tr!("this program has a bug"),
-        tr!("look at the audit trail (8) before you repeat it, and report this"),
+        tr!("console-command-crashed"),
+        tr!("console-command-crashed-cause"),
+        tr!("console-command-crashed-remedy"),
     )
 }
 
@@ -191,9 +191,9 @@ pub(super) fn understood(
     let mut cli = Cli::try_parse_from(words).map_err(|error| {
         Failure::new(
             ErrorCode::Precondition,
-            tr!("nothing was done: the line is not understood"),
+            tr!("console-command-invalid"),
             error.to_string(),
-            tr!("`?` shows every command"),
+            tr!("console-command-invalid-remedy"),
         )
     })?;
     let says_how_long = line.iter().any(|word| word.starts_with("--timeout"));
@@ -219,9 +219,9 @@ pub(super) fn carry_out(
     if cli.command.reads_standard_input() {
         let failure = Failure::new(
             ErrorCode::Precondition,
-            tr!("nothing was done"),
-            tr!("in the console, standard input is your keyboard"),
-            tr!("name a file, or run the command outside the console"),
+            tr!("error-nothing-done"),
+            tr!("console-stdin-unavailable-cause"),
+            tr!("console-stdin-unavailable-remedy"),
         );
         return (String::new(), Some(failure));
     }
@@ -248,7 +248,7 @@ impl Terminal for Nobody {
     }
 
     fn ask(&mut self, _text: &str, _question: &str) -> io::Result<String> {
-        Err(io::Error::other(tr!("nobody is asked")))
+        Err(io::Error::other(tr!("console-prompt-unavailable")))
     }
 
     fn say(&mut self, _line: &str) {}

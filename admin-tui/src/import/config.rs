@@ -37,7 +37,7 @@ pub(super) struct Place {
 impl Place {
     /// Formats the location in the user's language.
     fn words(&self) -> String {
-        tr!("{file} line {line}", file = self.file, line = self.line)
+        tr!("import-file-line", file = self.file, line = self.line)
     }
 }
 
@@ -108,7 +108,7 @@ impl Config {
         let found = fs::metadata(&path).and_then(|found| match found.is_file() {
             true => Ok(()),
             // Reading a pipe could block forever.
-            false => Err(io::Error::other(tr!("it is not a regular file"))),
+            false => Err(io::Error::other(tr!("import-not-regular-file"))),
         });
         match found {
             Err(error) if is_missing(&error) => return Ok(None),

@@ -71,15 +71,8 @@ impl Printable for ImportResult {
         let Self { file, queues, agents, phones, toml } = self;
         match file {
             Some(file) => {
-                let made = tr!(
-                    "{file}: {queues} queues and {agents} agents, from an Asterisk with {phones} \
-                     phones",
-                    file,
-                    queues,
-                    agents,
-                    phones
-                );
-                let comments = tr!("Its comments say what could not be carried over.");
+                let made = tr!("import-summary", file, queues, agents, phones);
+                let comments = tr!("import-comments-hint");
                 format!("{made}\n{comments}\n")
             }
             None => toml.clone(),
@@ -98,15 +91,15 @@ impl ImportVerb {
         let asterisk = Asterisk::read(folder).map_err(unread)?.ok_or_else(|| {
             Failure::new(
                 ErrorCode::FileMissing,
-                tr!("{folder} is no configuration of Asterisk", folder = folder.display()),
-                tr!("there is no queues.conf in it"),
-                tr!("give the folder that has it, usually /etc/asterisk"),
+                tr!("import-not-asterisk", folder = folder.display()),
+                tr!("import-not-asterisk-cause"),
+                tr!("import-not-asterisk-remedy"),
             )
         })?;
         let toml = centre::write(&asterisk, folder, site.as_ref()).map_err(|error| {
             Failure::new(
                 ErrorCode::Output,
-                tr!("the contact centre could not be written"),
+                tr!("import-render-failed"),
                 error.to_string(),
                 error.remedy(),
             )
@@ -131,17 +124,17 @@ fn unread(error: ConfigError) -> Failure {
     let (code, what, remedy) = match error {
         ConfigError::Refused { .. } => (
             ErrorCode::AsteriskConfig,
-            tr!("the configuration of Asterisk was not understood"),
-            tr!("correct the line: Asterisk does not load such a file either"),
+            tr!("import-parse-failed"),
+            tr!("import-parse-failed-remedy"),
         ),
         ConfigError::Unreadable { error, .. } => {
             let (code, remedy) = match error.kind() {
                 ErrorKind::PermissionDenied => {
-                    (ErrorCode::FileForbidden, tr!("run as a user who may read Asterisk's files"))
+                    (ErrorCode::FileForbidden, tr!("import-forbidden-remedy"))
                 }
-                _ => (ErrorCode::FileUnreadable, tr!("check the file and try again")),
+                _ => (ErrorCode::FileUnreadable, tr!("import-unreadable-remedy")),
             };
-            (code, tr!("the configuration of Asterisk cannot be read"), remedy)
+            (code, tr!("import-unreadable"), remedy)
         }
     };
     Failure::new(code, what, why, remedy)
@@ -159,12 +152,10 @@ fn save(path: &Path, text: &str, force: bool) -> Result<(), Failure> {
     let written = options.open(path).and_then(|mut file| file.write_all(text.as_bytes()));
     written.map_err(|error| {
         let (code, remedy) = match error.kind() {
-            ErrorKind::AlreadyExists => {
-                (ErrorCode::FileExists, tr!("name another file, or --force to replace it"))
-            }
-            _ => (ErrorCode::Output, tr!("name a file in a folder that you may write to")),
+            ErrorKind::AlreadyExists => (ErrorCode::FileExists, tr!("backup-file-exists-remedy")),
+            _ => (ErrorCode::Output, tr!("import-write-failed-remedy")),
         };
-        let what = tr!("{file} was not written", file = path.display());
+        let what = tr!("import-write-failed", file = path.display());
         Failure::new(code, what, error.to_string(), remedy)
     })
 }

@@ -32,18 +32,10 @@ impl AgentCounts {
     pub(crate) fn words(&self) -> String {
         let counters::AgentCounts { free, busy, not_ready, unreachable, offline, out_of_service } =
             self.0;
-        let words = tr!(
-            "{free} free, {busy} busy, {not_ready} not ready, {unreachable} unreachable, \
-             {offline} offline",
-            free,
-            busy,
-            not_ready,
-            unreachable,
-            offline
-        );
+        let words = tr!("agent-state-counts", free, busy, not_ready, unreachable, offline);
         match out_of_service {
             0 => words,
-            count => tr!("{words}, {count} out of service", words, count),
+            count => tr!("agent-state-counts-out-of-service", words, count),
         }
     }
 }
@@ -165,7 +157,7 @@ impl OutgoingMetrics {
     /// Formats today's counts, as in `12, of them 9 reached`.
     pub(crate) fn words(&self) -> String {
         let OutgoingCounters { calls, reached, .. } = self.today;
-        tr!("{calls}, of them {reached} reached", calls, reached)
+        tr!("outbound-call-counts", calls, reached)
     }
 }
 

@@ -56,7 +56,7 @@ impl Freshness {
     /// A response without freshness is rejected, because it could be arbitrarily stale.
     pub(crate) fn of(stored: Option<api::Freshness>) -> Result<Self, Failure> {
         let Some(stored) = stored else {
-            return Err(incomplete(tr!("does not say how current it is")));
+            return Err(incomplete(tr!("response-lacks-freshness")));
         };
         zone::note(&stored.time_zone);
         let is_current = stored.age_ms.is_some_and(|age| age <= CURRENT_MS_MAX);
@@ -128,52 +128,39 @@ impl Freshness {
         let age = match self.age_ms {
             Some(ms) if ms < 10_000 => {
                 let seconds = format!("{}{}{}", ms / 1_000, decimal_mark(), ms % 1_000 / 100);
-                tr!("as of {seconds} s ago", seconds)
+                tr!("freshness-as-of-seconds", seconds)
             }
-            Some(ms) => tr!("as of {duration} ago", duration = duration(ms)),
-            None => tr!("of unknown age").into(),
+            Some(ms) => tr!("freshness-as-of-duration", duration = duration(ms)),
+            None => tr!("freshness-age-unknown").into(),
         };
         let part = fixed(self.part);
-        let mut line =
-            tr!("{age}, lag {lag}, {part} node {node} ({site})", age, lag, part, node, site);
+        let mut line = tr!("freshness-line", age, lag, part, node, site);
         if now_ms.abs_diff(*read_ms) > CLOCK_SKEW_MS_MIN {
             let (time, by) = (time(*now_ms), duration(now_ms.abs_diff(*read_ms)));
             line += ", ";
             line += &match now_ms < read_ms {
-                true => tr!("log time {time} ({by} behind this machine's clock)", time, by),
-                false => tr!("log time {time} ({by} ahead of this machine's clock)", time, by),
+                true => tr!("freshness-log-time-behind", time, by),
+                false => tr!("freshness-log-time-ahead", time, by),
             };
         }
         line.push('\n');
         let warning = match (self.led, self.age_ms) {
-            (None, _) => Some(tr!("NO LEADER that node {node} knows of", node)),
+            (None, _) => Some(tr!("freshness-no-leader", node)),
             (Some(_), Some(ms)) if ms <= CURRENT_MS_MAX => None,
             // The leader must reach a quorum, and other nodes must reach the leader.
-            (Some(leader), _) if leader == *node => {
-                Some(tr!("STALE: node {node} led, and hears no majority", node))
-            }
-            (Some(leader), _) => Some(tr!(
-                "STALE: node {node} cannot confirm that leader {leader} has a quorum",
-                node,
-                leader
-            )),
+            (Some(leader), _) if leader == *node => Some(tr!("freshness-leader-lost-quorum", node)),
+            (Some(leader), _) => Some(tr!("freshness-quorum-unconfirmed", node, leader)),
         };
         if let Some(warning) = warning {
-            line = format!("{}\n{line}", tr!("{warning}: this may be out of date", warning));
+            line = format!("{}\n{line}", tr!("freshness-may-be-stale", warning));
         }
         if self.island {
-            let island = tr!("ISLAND: {site} is partitioned; this covers only that site", site);
+            let island = tr!("freshness-island", site);
             line = format!("{island}\n{line}");
         }
         if let Some(why) = &self.halted {
             let why = plain(why);
-            let halted = tr!(
-                "HALTED: node {node} ({site}) has stopped ({why}); what it tells is not to be \
-                 trusted",
-                node,
-                site,
-                why = received(&why)
-            );
+            let halted = tr!("freshness-halted", node, site, why = received(&why));
             line = format!("{halted}\n{line}");
         }
         line
@@ -182,19 +169,16 @@ impl Freshness {
 
 /// Returns a warning if the node's contact or agent state records are `incomplete`.
 pub(crate) fn may_lack(incomplete: bool) -> Option<&'static str> {
-    incomplete.then(|| {
-        tr!("This node lacks some records: a partitioned site is not merged yet, or the node is \
-             catching up. Results may be incomplete; try again later.")
-    })
+    incomplete.then(|| tr!("freshness-records-incomplete"))
 }
 
 /// Returns the failure for a response that lacks a required field.
 pub(crate) fn incomplete(what: &str) -> Failure {
     Failure::new(
         ErrorCode::NodeFailed,
-        tr!("the answer cannot be used"),
-        tr!("it {what}", what),
-        tr!("the node and this program may be of different releases: upgrade the older one"),
+        tr!("response-invalid"),
+        tr!("response-invalid-cause", what),
+        tr!("response-invalid-remedy"),
     )
 }
 

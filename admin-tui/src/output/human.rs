@@ -56,7 +56,7 @@ pub(crate) fn time(ms: u64) -> String {
 /// Formats a past instant: `2027-02-01 10:00:00Z, 1m 23s ago`.
 pub(crate) fn ago(ms: u64, now_ms: u64) -> String {
     let (time, duration) = (time(ms), duration(now_ms.saturating_sub(ms)));
-    tr!("{time}, {duration} ago", time, duration)
+    tr!("time-with-age", time, duration)
 }
 
 /// Formats a future instant: `2027-02-01 10:00:00Z, in 1m 23s`. An instant that has passed is shown
@@ -64,15 +64,15 @@ pub(crate) fn ago(ms: u64, now_ms: u64) -> String {
 pub(crate) fn ahead(ms: u64, now_ms: u64) -> String {
     let time = time(ms);
     match ms.checked_sub(now_ms) {
-        Some(left) if left > 0 => tr!("{time}, in {duration}", time, duration = duration(left)),
-        _ => tr!("{time}, due now", time),
+        Some(left) if left > 0 => tr!("time-with-remaining", time, duration = duration(left)),
+        _ => tr!("time-due-now", time),
     }
 }
 
 /// Formats a ratio as `87.5 %`, or `no data`.
 pub(crate) fn percent(ratio: Ratio) -> String {
     ratio.per_mille().map_or_else(
-        || tr!("no data").into(),
+        || tr!("value-no-data").into(),
         |tenths| format!("{}{}{} %", tenths / 10, decimal_mark(), tenths % 10),
     )
 }
@@ -82,15 +82,6 @@ pub(crate) fn decimal_mark() -> char {
     match Language::current() {
         Language::English => '.',
         Language::Ukrainian | Language::Russian => ',',
-    }
-}
-
-/// Formats a count with its noun: `1 agent`, `2 agents`. The translation key is the plural form,
-/// such as `{count} agents`.
-pub(crate) fn one_of(count: u64, one: &str, many: &str) -> String {
-    match language::translation(&format!("{{count}} {many}")) {
-        Some(message) => message.with(&[], Some(("count", count.into()))),
-        None => format!("{count} {}", if count == 1 { one } else { many }),
     }
 }
 

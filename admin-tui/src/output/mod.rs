@@ -24,9 +24,7 @@ use crate::options::Output;
 pub(crate) use client::counters::{OutgoingCounters, QueueCounters, share};
 pub(crate) use counters::{AgentCounts, AgentMetrics, BusyCounts, OutgoingMetrics, QueueMetrics};
 pub(crate) use freshness::{Freshness, incomplete, may_lack};
-pub(crate) use human::{
-    ago, ahead, decimal_mark, duration, one_of, percent, round_for_display, time,
-};
+pub(crate) use human::{ago, ahead, decimal_mark, duration, percent, round_for_display, time};
 pub use sheet::Separator;
 pub(crate) use sheet::{Cell, CsvStyle, Heading, Kind, Sheet, SheetKind};
 pub use table::set_machine_readable;
@@ -75,9 +73,9 @@ pub(crate) fn json(answer: &impl Serialize) -> Result<String, Failure> {
     let text = serde_json::to_string_pretty(answer).map_err(|error| {
         Failure::new(
             ErrorCode::Output,
-            tr!("the answer could not be put into words"),
+            tr!("output-serialise-failed"),
             error.to_string(),
-            tr!("report this with the command that led to it"),
+            tr!("error-report-bug-remedy"),
         )
     })?;
     Ok(text::escape_json_controls(&text) + "\n")
@@ -92,9 +90,9 @@ pub fn write(text: &str, out: &mut dyn Write) -> Result<(), Failure> {
     match out.write_all(text.as_bytes()).and_then(|()| out.flush()) {
         Err(error) if error.kind() != io::ErrorKind::BrokenPipe => Err(Failure::new(
             ErrorCode::Output,
-            tr!("the answer could not be written"),
+            tr!("output-write-failed"),
             error.to_string(),
-            tr!("look at where standard output goes, and run the command again"),
+            tr!("output-write-failed-remedy"),
         )),
         _ => Ok(()),
     }

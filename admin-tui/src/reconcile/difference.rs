@@ -17,7 +17,6 @@ use serde::Serialize;
 use super::object::{Kind, Object};
 use super::running::Running;
 use crate::centre_file::Written;
-use crate::output::one_of;
 
 /// Pseudo-field for the rules that generate future opening hours and reporting days.
 const RECURRENCE_FIELD: &str = "goes on by";
@@ -77,7 +76,7 @@ impl fmt::Display for Field {
         match (&self.before, &self.after) {
             (None, Some(after)) => f.write_str(after),
             (Some(before), Some(after)) => write!(f, "{before} → {after}"),
-            (Some(before), None) => write!(f, "{before} → ({})", tr!("none")),
+            (Some(before), None) => write!(f, "{before} → ({})", tr!("word-none")),
             (None, None) => Ok(()),
         }
     }
@@ -140,7 +139,7 @@ pub(super) fn added(object: &Object, after: &Whole) -> Change {
     let mut fields = diff_objects(None, after);
     fields.retain(is_told);
     if let Whole::Calendar(calendar) = after {
-        let openings = one_of(calendar.config.open.len() as u64, "opening", "openings");
+        let openings = tr!("calendar-opening-count", count = calendar.config.open.len());
         fields.push(Field { field: "open".into(), before: None, after: Some(openings) });
     }
     Change {
@@ -309,7 +308,7 @@ fn few(all: &[&String]) -> Option<String> {
     match (shown.is_empty(), more) {
         (true, _) => None,
         (false, 0) => Some(shown.join(", ")),
-        (false, more) => Some(tr!("{shown} and {more} more", shown = shown.join(", "), more)),
+        (false, more) => Some(tr!("apply-list-and-more", shown = shown.join(", "), more)),
     }
 }
 

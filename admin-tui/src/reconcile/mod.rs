@@ -67,12 +67,9 @@ pub(crate) fn diff(options: &Options, args: &DiffArgs) -> Result<Answer, Failure
     let failure = drift.then(|| {
         Failure::new(
             ErrorCode::Drift,
-            tr!("the centre is not as the file says"),
+            tr!("diff-found"),
             plan.report.summary(),
-            tr!(
-                "apply it with `quorumcall apply -f {file}`, or correct it",
-                file = args.file.display()
-            ),
+            tr!("diff-found-remedy", file = args.file.display()),
         )
     });
     Ok(Answer { text, failure })
@@ -98,9 +95,9 @@ pub(crate) fn apply(
         if !consent.yes && !terminal.is_attended() {
             return Err(Failure::new(
                 ErrorCode::NeedsYes,
-                tr!("nothing was changed"),
-                tr!("there is no terminal to confirm the plan at"),
-                tr!("look at the plan with `quorumcall diff`, then apply it with --yes"),
+                tr!("error-nothing-changed"),
+                tr!("confirm-no-terminal"),
+                tr!("apply-unconfirmed-remedy"),
             ));
         }
     }
@@ -125,7 +122,7 @@ pub(crate) fn apply(
     });
     answer.map_err(|failure| match failure.code {
         ErrorCode::NotConfirmed => {
-            let remedy = tr!("correct the file, or say what is asked for").into();
+            let remedy = tr!("apply-not-confirmed-remedy").into();
             Failure { remedy, ..failure }
         }
         _ => failure,
@@ -203,12 +200,7 @@ fn consequences(
 fn cut_off(change: &Change) -> Option<String> {
     let (Some(Whole::Principal(gone)), None) = (&change.before, &change.after) else { return None };
     let is_front_end = gone.roles.any_of(Roles::of(&[Role::Ingress, Role::Gateway]));
-    is_front_end.then(|| {
-        tr!(
-            "{principal} is CUT OFF, and needs a new certificate if it is ever put back",
-            principal = gone.id
-        )
-    })
+    is_front_end.then(|| tr!("apply-principal-loses-access", principal = gone.id))
 }
 
 /// Returns the confirmation prompt for a plan. `most` holds its removals if they require more than
@@ -218,13 +210,12 @@ fn question(report: &Report, most: Option<&Removal>) -> Ask {
     match most {
         Some(removal) => {
             let words = removal.words();
-            let question =
-                tr!("Write `{words}` to change {cluster} ({removal} GO):", words, cluster, removal);
+            let question = tr!("apply-confirm-removal", words, cluster, removal);
             Ask::Phrase { words, question }
         }
         None => {
             let summary = report.summary();
-            Ask::YesOrNo(tr!("Change {cluster} ({summary})?", cluster, summary))
+            Ask::YesOrNo(tr!("apply-confirm", cluster, summary))
         }
     }
 }
@@ -241,19 +232,17 @@ fn failure_of(changes: &[Change], outcomes: &[Outcome]) -> Option<Failure> {
     let object = &change.object;
     let missing = match error {
         ClientError::Unknown { .. } => {
-            tr!("it is not known whether that of {object} was", object)
+            tr!("apply-change-unknown", object)
         }
-        _ if begun => tr!("that of {object} was made only in part", object),
-        _ => tr!("that of {object} was not", object),
+        _ if begun => tr!("apply-change-partial", object),
+        _ => tr!("apply-change-failed", object),
     };
     let all = changes.len();
-    let what = format!("{}; {missing}", tr!("{done} of {all} changes were made", done, all));
+    let what = format!("{}; {missing}", tr!("apply-partial-summary", done, all));
     let remedy = match code {
-        ErrorCode::StalePlan => {
-            tr!("somebody else changed it: look at the difference again, then decide").into()
-        }
+        ErrorCode::StalePlan => tr!("apply-conflict-remedy").into(),
         ErrorCode::OutcomeUnknown | ErrorCode::Unavailable => {
-            let again = tr!("then apply the file again: changes that were made are not repeated");
+            let again = tr!("apply-retry-remedy");
             format!("{remedy}; {again}")
         }
         _ => remedy,
@@ -272,15 +261,15 @@ fn read_file(path: &Path, prune: bool) -> Result<CentreFile, Failure> {
     let text = read.map_err(|error| match error.kind() {
         io::ErrorKind::InvalidData => Failure {
             code: ErrorCode::CentreRefused,
-            why: tr!("it is not UTF-8").into(),
-            remedy: tr!("save it as UTF-8").into(),
+            why: tr!("file-not-utf8-cause").into(),
+            remedy: tr!("file-not-utf8-remedy").into(),
             ..Failure::unreadable(path, &error)
         },
         io::ErrorKind::FileTooLarge => Failure::new(
             ErrorCode::CentreRefused,
-            tr!("{file} is no centre.toml", file = path.display()),
-            tr!("it has more than {bytes} bytes", bytes = FILE_BYTES_MAX),
-            tr!("give the file of a contact centre"),
+            tr!("apply-file-invalid", file = path.display()),
+            tr!("file-exceeds-size", bytes = FILE_BYTES_MAX),
+            tr!("config-wrong-file-remedy"),
         ),
         _ => Failure::unreadable(path, &error),
     })?;
@@ -288,9 +277,9 @@ fn read_file(path: &Path, prune: bool) -> Result<CentreFile, Failure> {
     if file.has_no_objects() && (prune || file.settings.is_none()) {
         return Err(Failure::new(
             ErrorCode::CentreRefused,
-            tr!("{file} makes no contact centre", file = path.display()),
-            tr!("it names nothing: no site, queue, agent or anything else"),
-            tr!("see whether it was written whole: a disk may have been full"),
+            tr!("apply-centre-invalid", file = path.display()),
+            tr!("apply-file-empty-cause"),
+            tr!("apply-file-empty-remedy"),
         ));
     }
     Ok(file)
@@ -299,7 +288,7 @@ fn read_file(path: &Path, prune: bool) -> Result<CentreFile, Failure> {
 fn refused(path: &Path, error: &CentreFileError) -> Failure {
     Failure::new(
         ErrorCode::CentreRefused,
-        tr!("{file} makes no contact centre", file = path.display()),
+        tr!("apply-centre-invalid", file = path.display()),
         error.to_string(),
         error.remedy(),
     )
@@ -308,8 +297,8 @@ fn refused(path: &Path, error: &CentreFileError) -> Failure {
 fn cycle_failure(path: &Path, Circle(queues): &Circle) -> Failure {
     Failure::new(
         ErrorCode::CentreRefused,
-        tr!("{file} makes no contact centre", file = path.display()),
-        tr!("queues would overflow in a circle: {queues}", queues = queues.join(" → ")),
-        tr!("let one of them overflow elsewhere, or not at all"),
+        tr!("apply-centre-invalid", file = path.display()),
+        tr!("apply-overflow-loop-cause", queues = queues.join(" → ")),
+        tr!("apply-overflow-loop-remedy"),
     )
 }

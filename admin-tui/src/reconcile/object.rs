@@ -55,15 +55,15 @@ impl fmt::Display for Object {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let id = &self.id;
         f.write_str(&match self.kind {
-            Kind::Settings => tr!("settings").to_owned(),
-            Kind::Site => tr!("site {id}", id),
-            Kind::Skill => tr!("skill {id}", id),
-            Kind::Calendar => tr!("calendar {id}", id),
-            Kind::Queue => tr!("queue {id}", id),
-            Kind::Agent => tr!("agent {id}", id),
-            Kind::Break => tr!("break {id}", id),
-            Kind::Disposition => tr!("disposition {id}", id),
-            Kind::Principal => tr!("principal {id}", id),
+            Kind::Settings => tr!("apply-object-settings").to_owned(),
+            Kind::Site => tr!("apply-object-site", id),
+            Kind::Skill => tr!("apply-object-skill", id),
+            Kind::Calendar => tr!("apply-object-calendar", id),
+            Kind::Queue => tr!("apply-object-queue", id),
+            Kind::Agent => tr!("apply-object-agent", id),
+            Kind::Break => tr!("apply-object-break", id),
+            Kind::Disposition => tr!("apply-object-disposition", id),
+            Kind::Principal => tr!("apply-object-principal", id),
         })
     }
 }

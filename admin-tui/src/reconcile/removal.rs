@@ -59,20 +59,16 @@ impl Removal {
     pub(super) fn check(&self, said: Option<usize>, yes: bool) -> Result<(), Failure> {
         let why = match said {
             Some(said) if said != self.count => {
-                tr!("the plan removes {count}, not {said}", count = self.count, said)
+                tr!("apply-removal-count-mismatch", count = self.count, said)
             }
-            None if yes && self.is_mass_removal() => tr!("the plan removes {what}", what = self),
+            None if yes && self.is_mass_removal() => tr!("apply-mass-removal-cause", what = self),
             _ => return Ok(()),
         };
         Err(Failure::new(
             ErrorCode::Removals,
-            tr!("nothing was changed"),
+            tr!("error-nothing-changed"),
             why,
-            tr!(
-                "see whether the file is whole, and look at the plan with `quorumcall diff --prune`; \
-                 if it is meant, add --removes {count}",
-                count = self.count
-            ),
+            tr!("apply-mass-removal-remedy", count = self.count),
         ))
     }
 }
@@ -82,15 +78,15 @@ impl fmt::Display for Removal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let parts = self.most.iter().map(|(kind, gone, all)| match kind {
             // Settings are never removed.
-            Kind::Settings => tr!("settings").to_owned(),
-            Kind::Site => tr!("{gone} of {all} sites", gone, all),
-            Kind::Skill => tr!("{gone} of {all} skills", gone, all),
-            Kind::Calendar => tr!("{gone} of {all} calendars", gone, all),
-            Kind::Queue => tr!("{gone} of {all} queues", gone, all),
-            Kind::Agent => tr!("{gone} of {all} agents", gone, all),
-            Kind::Break => tr!("{gone} of {all} breaks", gone, all),
-            Kind::Disposition => tr!("{gone} of {all} dispositions", gone, all),
-            Kind::Principal => tr!("{gone} of {all} principals", gone, all),
+            Kind::Settings => tr!("apply-object-settings").to_owned(),
+            Kind::Site => tr!("apply-removed-sites", gone, all),
+            Kind::Skill => tr!("apply-removed-skills", gone, all),
+            Kind::Calendar => tr!("apply-removed-calendars", gone, all),
+            Kind::Queue => tr!("apply-removed-queues", gone, all),
+            Kind::Agent => tr!("apply-removed-agents", gone, all),
+            Kind::Break => tr!("apply-removed-breaks", gone, all),
+            Kind::Disposition => tr!("apply-removed-dispositions", gone, all),
+            Kind::Principal => tr!("apply-removed-principals", gone, all),
         });
         f.write_str(&parts.collect::<Vec<_>>().join(", "))
     }

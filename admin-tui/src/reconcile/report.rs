@@ -111,10 +111,10 @@ impl Report {
     pub(super) fn summary(&self) -> String {
         let Summary { added, changed, renewed, removed, .. } = self.summary;
         let parts = [
-            (added, tr!("{count} added", count = added)),
-            (changed, tr!("{count} changed", count = changed)),
-            (renewed, tr!("{count} renewed", count = renewed)),
-            (removed, tr!("{count} removed", count = removed)),
+            (added, tr!("apply-count-added", count = added)),
+            (changed, tr!("apply-count-changed", count = changed)),
+            (renewed, tr!("apply-count-renewed", count = renewed)),
+            (removed, tr!("apply-count-removed", count = removed)),
         ];
         let parts = parts.into_iter().filter(|(count, _)| *count > 0);
         parts.map(|(_, part)| part).collect::<Vec<_>>().join(", ")
@@ -131,8 +131,8 @@ impl ChangeRow {
     fn outcome(&self) -> String {
         match self.outcome.as_str() {
             "planned" => String::new(),
-            "done" => tr!("done").to_owned(),
-            "not-tried" => tr!("not tried").to_owned(),
+            "done" => tr!("word-done").to_owned(),
+            "not-tried" => tr!("apply-outcome-skipped").to_owned(),
             outcome => fixed(outcome).to_uppercase(),
         }
     }
@@ -148,7 +148,7 @@ impl ChangeRow {
         let object = Object { kind: self.kind, id: self.id.clone() };
         let at = match self.change {
             What::Added => String::new(),
-            _ => format!(" ({})", tr!("revision {revision}", revision = self.revision)),
+            _ => format!(" ({})", tr!("revision-numbered", revision = self.revision)),
         };
         let outcome = self.outcome();
         *text += &format!("{outcome:<width$}{sign} {}{at}\n", plain(&object.to_string()));
@@ -179,23 +179,19 @@ impl Printable for Report {
         text += &match (self.changes.is_empty(), planned) {
             (true, _) => {
                 let file = plain(&self.file);
-                format!("{}\n", tr!("no changes: the centre is as {file} says", file))
+                format!("{}\n", tr!("apply-no-changes", file))
             }
             (false, true) if self.most_go.is_empty() => format!("\n{}\n", self.summary()),
             (false, true) => {
                 let (summary, most) = (self.summary(), &self.most_go);
-                format!("\n{}\n", tr!("{summary}: {most} GO", summary, most))
+                format!("\n{}\n", tr!("apply-summary-mass-removal", summary, most))
             }
             (false, false) if not_done == 0 => {
-                let made = tr!("{count} change made" | "{count} changes made", count = done);
+                let made = tr!("apply-changes-applied", count = done);
                 format!("\n{made}\n")
             }
             (false, false) => {
-                let made = tr!(
-                    "{count} change made, {not_done} not" | "{count} changes made, {not_done} not",
-                    count = done,
-                    not_done
-                );
+                let made = tr!("apply-changes-partly-applied", count = done, not_done);
                 format!("\n{made}\n")
             }
         };
@@ -203,7 +199,7 @@ impl Printable for Report {
             text.extend(self.consequences.iter().map(|words| format!("{}\n", plain(words))));
         }
         for object in &self.kept {
-            text += &tr!("kept: {object}, which is you", object);
+            text += &tr!("apply-own-principal-kept", object);
             text.push('\n');
         }
         text.push('\n');

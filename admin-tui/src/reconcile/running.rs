@@ -52,7 +52,7 @@ async fn ask(client: &Client) -> Result<Vec<api::ConfiguredObject>, ClientError>
             let mut objects = Vec::new();
             while let Some(object) = stream.message().await? {
                 if objects.len() >= OBJECTS_MAX {
-                    return Err(Status::internal(tr!("more objects than a centre can have")));
+                    return Err(Status::internal(tr!("apply-too-many-objects")));
                 }
                 objects.push(object);
             }
@@ -84,14 +84,12 @@ impl Running {
                 Some(Wire::Whole(put)) => put_from_stored(put).ok(),
                 _ => None,
             };
-            let put = put
-                .ok_or_else(|| incomplete(tr!("has an object that this program does not know")))?;
+            let put = put.ok_or_else(|| incomplete(tr!("response-unknown-object")))?;
             rules.get_or_insert(put.rules);
             let (name, whole) = (Object::of(&put.object), put.object);
             objects.insert(name, Configured { revision: Revision(revision), whole });
         }
-        let freshness =
-            freshness.ok_or_else(|| incomplete(tr!("does not say how current it is")))?;
+        let freshness = freshness.ok_or_else(|| incomplete(tr!("response-lacks-freshness")))?;
         let now = LogTime(freshness.now_ms);
         Ok(Self { freshness, now, rules: rules.unwrap_or_default(), objects })
     }

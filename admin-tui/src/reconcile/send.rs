@@ -59,15 +59,9 @@ pub(super) fn check_size(rules: u32, changes: usize) -> Result<(), Failure> {
     }
     Err(Failure::new(
         ErrorCode::Precondition,
-        tr!("nothing was changed"),
-        tr!(
-            "the plan has {changes} changes, and below feature level 5 the cluster accepts only \
-             {max} administrative requests in ten minutes",
-            changes,
-            max = REQUESTS_MAX
-        ),
-        tr!("run `quorumcall cluster finalize-upgrade` first, or apply smaller files ten minutes \
-             apart"),
+        tr!("error-nothing-changed"),
+        tr!("apply-rate-limit-cause", changes, max = REQUESTS_MAX),
+        tr!("apply-rate-limit-remedy"),
     ))
 }
 

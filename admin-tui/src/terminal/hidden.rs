@@ -112,8 +112,8 @@ pub(super) fn read_hidden(input: &mut impl Read) -> io::Result<String> {
         }
     }
     let typed = String::from_utf8(typed);
-    let typed =
-        typed.map_err(|_| io::Error::new(io::ErrorKind::InvalidData, tr!("it is not UTF-8")))?;
+    let typed = typed
+        .map_err(|_| io::Error::new(io::ErrorKind::InvalidData, tr!("file-not-utf8-cause")))?;
     Ok(typed.trim().to_owned())
 }
 

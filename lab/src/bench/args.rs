@@ -62,10 +62,7 @@ impl FromStr for ComparisonTarget {
         match system {
             "etcd" if good => Ok(Self::Etcd(endpoint.to_owned())),
             "nats" if good => Ok(Self::Nats(endpoint.to_owned())),
-            _ => {
-                Err(tr!("write etcd=HOST:PORT or nats=HOST:PORT, such as etcd=127.0.0.1:2379")
-                    .into())
-            }
+            _ => Err(tr!("bench-against-invalid").into()),
         }
     }
 }
@@ -139,7 +136,7 @@ fn parse_duration(text: &str) -> Result<Duration, String> {
     if (Millis(100)..=DURATION_MAX).contains(&duration.0) {
         Ok(duration)
     } else {
-        Err(tr!("write 100ms to {max}", max = Duration(DURATION_MAX)))
+        Err(tr!("bench-duration-invalid", max = Duration(DURATION_MAX)))
     }
 }
 

@@ -135,7 +135,7 @@ fn expect_success(answer: Option<Answer>) -> Result<Reply, Failure> {
         Some(Answer::Unknown(unknown)) => unknown.message,
         None => "an answer that this program does not know".to_owned(),
     };
-    Err(no_result(tr!("the contact centre could not be made: {why}", why = received(&why))))
+    Err(no_result(tr!("bench-setup-failed", why = received(&why))))
 }
 
 /// Returns the commands that configure the centre: principals, skills, queues and agents.

@@ -153,13 +153,9 @@ pub(super) async fn drive(
 fn stalled(missing: u64) -> Failure {
     Failure::new(
         ErrorCode::NoResult,
-        tr!("the benchmark came to no result"),
-        tr!(
-            "nothing was answered for {seconds}s, {missing} are under way",
-            seconds = STALL_TIMEOUT.as_secs(),
-            missing
-        ),
-        tr!("with enough agents for what is under way, see the logs of the nodes"),
+        tr!("bench-failed"),
+        tr!("bench-stalled-cause", seconds = STALL_TIMEOUT.as_secs(), missing),
+        tr!("bench-stalled-remedy"),
     )
 }
 

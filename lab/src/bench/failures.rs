@@ -19,9 +19,7 @@ pub(super) fn broken(error: &ClientError) -> Failure {
 /// Returns the failure for a watch that ended.
 pub(super) fn watch_failure(error: &WatchError) -> Failure {
     no_result(match error {
-        WatchError::Compacted => {
-            tr!("offers came faster than this program could read them").to_owned()
-        }
+        WatchError::Compacted => tr!("bench-offers-overrun").to_owned(),
         WatchError::Elsewhere(last) => received(last).into_owned(),
     })
 }
@@ -33,20 +31,15 @@ pub(super) fn refused(why: Rejection) -> Failure {
 
 /// Returns the failure for a benchmark that produced no result.
 pub(super) fn no_result(why: String) -> Failure {
-    Failure::new(
-        ErrorCode::NoResult,
-        tr!("the benchmark came to no result"),
-        why,
-        tr!("see the logs of the nodes; try with less under way"),
-    )
+    Failure::new(ErrorCode::NoResult, tr!("bench-failed"), why, tr!("bench-failed-remedy"))
 }
 
 /// Returns the failure for a comparison system that could not be measured.
 pub(super) fn unmeasured(system: &str, why: String) -> Failure {
     Failure::new(
         ErrorCode::NoResult,
-        tr!("{system} could not be measured", system),
+        tr!("bench-comparison-failed", system),
         why,
-        tr!("see that it runs and listens there without TLS; docs/bench.md has the commands"),
+        tr!("bench-comparison-failed-remedy"),
     )
 }

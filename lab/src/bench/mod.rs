@@ -57,9 +57,9 @@ pub fn run(args: &BenchArgs, err: &mut dyn Write) -> Result<Answer, Failure> {
     if args.lose_node && (args.path != Path::Sessions || args.nodes < 3) {
         return Err(Failure::new(
             ErrorCode::BadSchedule,
-            tr!("the benchmark does not begin"),
-            tr!("--lose-node kills a node that has sessions, and two others must be left"),
-            tr!("add --path sessions, and --nodes 3 or more"),
+            tr!("bench-not-started"),
+            tr!("bench-lose-node-invalid-cause"),
+            tr!("bench-lose-node-invalid-remedy"),
         ));
     }
     let nodes = CITIES.iter().take(args.nodes as usize).map(|city| SiteId::new(city));
@@ -85,7 +85,7 @@ pub fn run(args: &BenchArgs, err: &mut dyn Write) -> Result<Answer, Failure> {
 
 impl Verifiable for Report {
     fn broken_promises(&self) -> Option<String> {
-        (!self.state_hash_equal).then(|| tr!("the nodes have different states").to_owned())
+        (!self.state_hash_equal).then(|| tr!("bench-states-diverged").to_owned())
     }
 }
 
@@ -94,8 +94,7 @@ async fn measure(
     testbed: &mut Testbed,
     progress: &mut Progress<'_>,
 ) -> Result<Report, Failure> {
-    let unmeasured =
-        |error: io::Error| no_result(tr!("the disk cannot be measured: {error}", error));
+    let unmeasured = |error: io::Error| no_result(tr!("bench-disk-failed", error));
     let (disk, in_memory) = match testbed.own() {
         Some(own) => (
             machine::sync_times(own.folder()).map_err(unmeasured)?,
@@ -107,7 +106,7 @@ async fn measure(
     let leader = operator.leader().await.map_err(|error| cluster_failure(&error))?;
     let size = Size { agents: args.agents, waiting: args.waiting };
     let Size { agents, waiting } = size;
-    progress.say(&tr!("{agents} agents log in, {waiting} contacts wait", agents, waiting));
+    progress.say(&tr!("bench-progress-preparing", agents, waiting));
     create_centre(args, testbed, leader).await?;
     let pids = testbed.own().map(|own| own.pids()).unwrap_or_default();
     let (measured, sessions) = load(args, testbed, leader, &pids, progress).await?;
@@ -142,7 +141,7 @@ async fn create_centre(args: &BenchArgs, testbed: &Testbed, leader: usize) -> Re
         let limit = Limit { time: RUN_DURATION_MAX, units: size.waiting };
         let run = drive(&mut backlog, Pace::InFlight(1_024), limit, |_, _| {}).await?;
         if run.counts.committed < size.waiting {
-            let why = tr!("not all contacts could be put in that are to wait");
+            let why = tr!("bench-backlog-failed");
             return Err(no_result(why.to_owned()));
         }
     }
@@ -180,7 +179,7 @@ async fn load(
             };
             if let Some(home) = load.home {
                 let node = testbed.nodes[home].1.0;
-                progress.say(&tr!("node {node}, where everybody is, is killed", node));
+                progress.say(&tr!("bench-progress-killing-node", node));
                 kill(testbed, node);
                 let back = load.wait_for_reconnect(args.agents, progress).await?;
                 report.back_s = Some(round(back.as_secs_f64(), 3));
@@ -215,8 +214,7 @@ fn kill(testbed: &mut Testbed, node: u64) {
 
 fn start(testbed: &mut Testbed, node: u64) -> Result<(), Failure> {
     let started = testbed.own().map_or(Ok(()), |own| own.start(node));
-    started
-        .map_err(|error| no_result(tr!("node {node} does not start again: {error}", node, error)))
+    started.map_err(|error| no_result(tr!("bench-node-restart-failed", node, error)))
 }
 
 struct Measured {
@@ -240,14 +238,15 @@ async fn run_phases(
     }
     let limit = limit(args);
     let before = ResourceSample::of(pids);
-    let run =
-        drive(load, pace, limit, |elapsed, units| show(progress, tr!("measured"), elapsed, units));
+    let run = drive(load, pace, limit, |elapsed, units| {
+        show(progress, tr!("bench-phase-measuring"), elapsed, units)
+    });
     let run = run.await?;
     let after = ResourceSample::of(pids);
     let mut measured = Measured { run, half: None, before, after };
     if args.half_load {
         let pace = Pace::PerSecond((measured.run.rate() / 2.0).max(1.0));
-        let tell = |elapsed, units| show(progress, tr!("half load"), elapsed, units);
+        let tell = |elapsed, units| show(progress, tr!("bench-phase-half-load"), elapsed, units);
         let half = drive(load, pace, limit, tell).await?;
         measured.half = Some(HalfLoad {
             begun_per_s: rate(half.units, half.elapsed),
@@ -263,7 +262,7 @@ fn show(progress: &mut Progress<'_>, what: &str, elapsed: Duration, units: u64) 
     let each = drive::per_second(units, elapsed);
     progress.show(|| {
         let (seconds, each) = (format!("{:.0}", elapsed.as_secs_f64()), format!("{each:.0}"));
-        tr!("{what}: {seconds} s, {each} a second", what, seconds, each)
+        tr!("bench-progress-rate", what, seconds, each)
     });
 }
 
@@ -292,7 +291,7 @@ async fn measure_peer(
     ours: &Run,
     progress: &mut Progress<'_>,
 ) -> Result<ComparisonReport, Failure> {
-    progress.say(&tr!("the same with {against}", against));
+    progress.say(&tr!("bench-progress-comparison", against));
     let args = BenchArgs { half_load: false, ..args.clone() };
     let (what, run) = match against {
         ComparisonTarget::Etcd(endpoint) => {

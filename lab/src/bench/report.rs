@@ -156,68 +156,47 @@ impl Report {
         writeln!(
             text,
             "{}",
-            tr!(
-                "{mode} over {path}: {nodes} nodes, {agents} agents, {waiting} waiting, \
-                 {in_flight} under way, {seconds} s",
-                mode,
-                path,
-                nodes,
-                agents,
-                waiting,
-                in_flight,
-                seconds
-            )
+            tr!("bench-report-heading", mode, path, nodes, agents, waiting, in_flight, seconds)
         )?;
-        write_rate_row(text, tr!("commands"), self.commands_per_s)?;
+        write_rate_row(text, tr!("bench-row-commands"), self.commands_per_s)?;
         if let Some(routed) = self.routed_per_s {
-            write_rate_row(text, tr!("routed contacts"), routed)?;
+            write_rate_row(text, tr!("bench-row-routed-contacts"), routed)?;
         }
-        write_latency_row(text, tr!("latency of a command"), self.latency_ms)?;
-        write_latency_row(text, tr!("latency of a contact"), self.routed_latency_ms)?;
+        write_latency_row(text, tr!("bench-row-command-latency"), self.latency_ms)?;
+        write_latency_row(text, tr!("bench-row-contact-latency"), self.routed_latency_ms)?;
         if let Some(half) = &self.half_load {
-            write_rate_row(text, tr!("half load, commands"), half.commands_per_s)?;
-            write_latency_row(text, tr!("half load, a command"), half.latency_ms)?;
-            write_latency_row(text, tr!("half load, a contact"), half.routed_latency_ms)?;
+            write_rate_row(text, tr!("bench-row-half-load-commands"), half.commands_per_s)?;
+            write_latency_row(text, tr!("bench-row-half-load-command-latency"), half.latency_ms)?;
+            write_latency_row(
+                text,
+                tr!("bench-row-half-load-contact-latency"),
+                half.routed_latency_ms,
+            )?;
         }
         if let Some(sessions) = &self.sessions {
             let SessionsReport { log_in_s, back_s, broken } = sessions;
             let seconds = decimal(log_in_s.to_string());
-            let ready =
-                tr!("sessions: all ready after {seconds} s, {broken} broke", seconds, broken);
+            let ready = tr!("bench-sessions-summary", seconds, broken);
             writeln!(text, "{ready}")?;
             if let Some(back_s) = back_s {
                 let seconds = decimal(back_s.to_string());
-                let back =
-                    tr!("their node was killed: all ready at others after {seconds} s", seconds);
+                let back = tr!("bench-failover-summary", seconds);
                 writeln!(text, "{back}")?;
             }
         }
         if let Some(other) = &self.against {
             write_rate_row(text, other.what.get("system").unwrap_or(&"other"), other.per_s)?;
-            write_latency_row(text, tr!("latency of it"), other.latency_ms)?;
+            write_latency_row(text, tr!("bench-row-comparison-latency"), other.latency_ms)?;
         }
         if let Some(machine) = &self.machine {
-            write_latency_row(text, tr!("disk sync"), machine.disk_sync_ms)?;
+            write_latency_row(text, tr!("bench-row-disk-sync"), machine.disk_sync_ms)?;
         }
         let Self { unavailable, unknown, .. } = self;
         let refused: u64 = self.refused.values().sum();
-        writeln!(
-            text,
-            "{}",
-            tr!(
-                "refused {refused}, unavailable {unavailable}, unknown {unknown}",
-                refused,
-                unavailable,
-                unknown
-            )
-        )?;
+        writeln!(text, "{}", tr!("bench-failure-counts", refused, unavailable, unknown))?;
         let [fsync, tls, equal] = [self.fsync, self.tls, self.state_hash_equal]
-            .map(|is_so| if is_so { tr!("true") } else { tr!("false") });
-        writeln!(
-            text,
-            "{}",
-            tr!("fsync {fsync}, tls {tls}, states equal {equal}", fsync, tls, equal)
-        )
+            .map(|is_so| if is_so { tr!("value-true") } else { tr!("value-false") });
+        writeln!(text, "{}", tr!("bench-conditions-summary", fsync, tls, equal))
     }
 }
 
@@ -232,7 +211,7 @@ impl Printable for Report {
 
 /// Writes a labelled rate. Labels have at most 24 characters in every language.
 fn write_rate_row(text: &mut String, name: &str, per_s: f64) -> std::fmt::Result {
-    writeln!(text, "{name:<24} {}", tr!("{rate} /s", rate = format!("{per_s:>12.0}")))
+    writeln!(text, "{name:<24} {}", tr!("bench-rate-per-second", rate = format!("{per_s:>12.0}")))
 }
 
 /// Writes labelled latency percentiles.
@@ -243,8 +222,7 @@ fn write_latency_row(
 ) -> std::fmt::Result {
     let Some(Percentiles { p50, p99, p99_9, max, .. }) = percentiles else { return Ok(()) };
     let [p50, p99, p99_9, max] = [p50, p99, p99_9, max].map(|ms| decimal(format!("{ms:.3}")));
-    let latencies =
-        tr!("p50 {p50} ms, p99 {p99} ms, p99.9 {p99_9} ms, max {max} ms", p50, p99, p99_9, max);
+    let latencies = tr!("bench-latency-percentiles", p50, p99, p99_9, max);
     writeln!(text, "{name:<24} {latencies}")
 }
 

@@ -140,7 +140,7 @@ impl Sessions {
         progress: &mut Progress<'_>,
     ) -> Result<(), Failure> {
         let mut missing: HashSet<usize> = (0..agents as usize).collect();
-        let mut last = tr!("nobody logged in").to_owned();
+        let mut last = tr!("bench-no-logins").to_owned();
         while !missing.is_empty() {
             match timeout(LOG_IN_STALL_TIMEOUT, self.reports.recv()).await {
                 Ok(Some((agent, SessionUpdate::Ready))) => {
@@ -154,17 +154,12 @@ impl Sessions {
                 }
                 Ok(None) | Err(_) => {
                     let ready = agents - missing.len() as u64;
-                    return Err(no_result(tr!(
-                        "{ready} of {agents} agents logged in: {last}",
-                        ready,
-                        agents,
-                        last
-                    )));
+                    return Err(no_result(tr!("bench-login-incomplete", ready, agents, last)));
                 }
             }
             progress.show(|| {
                 let ready = agents - missing.len() as u64;
-                tr!("{ready} of {agents} agents are logged in", ready, agents)
+                tr!("bench-progress-logins", ready, agents)
             });
         }
         Ok(())
@@ -269,7 +264,7 @@ impl Load for Sessions {
                     }
                     Ok(done)
                 }
-                None => Err(no_result(tr!("all sessions are over").to_owned())),
+                None => Err(no_result(tr!("bench-sessions-ended").to_owned())),
             },
         }
     }

@@ -180,8 +180,7 @@ impl Agent {
 
     fn ask(&mut self, request: Request) {
         if self.desktop.ask(request).is_none() {
-            self.shared
-                .trouble(tr!("the desktop of {agent} has too much to do", agent = self.agent));
+            self.shared.trouble(tr!("demo-desktop-overloaded", agent = self.agent));
         }
     }
 
@@ -330,7 +329,7 @@ impl Agent {
             DesktopNews::Answered { request, result, .. } => self.answered(request, result),
             DesktopNews::Broken { endpoint, why } => {
                 let (who, why) = (&self.agent, received(&why));
-                self.shared.trouble(tr!("{who} at {endpoint}: {why}", who, endpoint, why));
+                self.shared.trouble(tr!("demo-client-error", who, endpoint, why));
             }
             DesktopNews::Over { why: Why::LoggedOut, .. } if self.is_leaving => self.is_gone = true,
             // Ended by a supervisor, or by an earlier login of this desktop that had timed out.

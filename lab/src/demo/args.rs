@@ -66,11 +66,9 @@ pub struct DemoArgs {
 /// Parses a specific IP address for phones to call.
 fn address(text: &str) -> Result<IpAddr, String> {
     match text.parse::<IpAddr>() {
-        Ok(address) if address.is_unspecified() => {
-            Err(tr!("name one address, which phones can call, as in 192.168.1.20").into())
-        }
+        Ok(address) if address.is_unspecified() => Err(tr!("demo-listen-wildcard").into()),
         Ok(address) => Ok(address),
-        Err(_) => Err(tr!("write an IP address of this machine, as in 192.168.1.20").into()),
+        Err(_) => Err(tr!("demo-listen-invalid").into()),
     }
 }
 
@@ -109,10 +107,9 @@ impl FromStr for Moment {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let (city, at) =
-            text.split_once('@').ok_or_else(|| tr!("write a city and a time, as in lviv@10s"))?;
+        let (city, at) = text.split_once('@').ok_or_else(|| tr!("demo-moment-invalid"))?;
         let city = match city {
-            "" => return Err(tr!("write a city before the @, as in lviv@10s").into()),
+            "" => return Err(tr!("demo-moment-no-site").into()),
             "leader" => Target::Leader,
             city => Target::City(city.to_owned()),
         };

@@ -61,7 +61,7 @@ impl CallsState {
         let Some(call) = self.calls.get_mut(&contact) else { return };
         let number = call.number;
         let what = match event {
-            Event::Enqueued(enqueued) => tr!("waits in the queue {queue}", queue = enqueued.queue),
+            Event::Enqueued(enqueued) => tr!("demo-call-waiting", queue = enqueued.queue),
             Event::Offered(offered) => {
                 call.city = offered.site;
                 return;
@@ -69,24 +69,24 @@ impl CallsState {
             Event::Connected(connected) => {
                 let (agent, city) = (capitalise(&connected.agent), capitalise(&call.city));
                 let time = seconds(connected.waited_ms);
-                tr!("{agent} in {city} answered after {time}", agent, city, time)
+                tr!("demo-call-answered", agent, city, time)
             }
             Event::Closed(record) => {
                 self.calls.remove(&contact);
                 match record.answered_ms {
                     Some(_) => {
                         let time = seconds(record.talk_ms + record.hold_ms);
-                        tr!("over after {time}", time)
+                        tr!("demo-call-ended", time)
                     }
                     None => {
                         let waited = record.closed_ms.saturating_sub(record.arrived_ms);
-                        tr!("over after {time}, before anybody answered", time = seconds(waited))
+                        tr!("demo-call-unanswered", time = seconds(waited))
                     }
                 }
             }
             _ => return,
         };
-        self.news.push((Instant::now(), tr!("call {number}: {what}", number, what)));
+        self.news.push((Instant::now(), tr!("demo-call-event", number, what)));
     }
 }
 
@@ -98,7 +98,7 @@ fn capitalise(id: &str) -> String {
 
 fn seconds(ms: u64) -> String {
     let seconds = decimal(format!("{}.{}", ms / 1_000, ms % 1_000 / 100));
-    tr!("{seconds} s", seconds)
+    tr!("unit-decimal-seconds", seconds)
 }
 
 #[cfg(test)]

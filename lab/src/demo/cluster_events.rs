@@ -31,7 +31,7 @@ pub(super) async fn keep(
         loop {
             for channel in &channels {
                 let why = follow(channel.clone(), &mut after, &shared).await;
-                shared.trouble(tr!("a watch ended: {why}", why));
+                shared.trouble(tr!("demo-watch-ended", why));
                 sleep(RETRY_DELAY).await;
             }
         }
@@ -54,7 +54,7 @@ async fn follow(channel: Channel, after: &mut Option<api::Token>, shared: &Share
     loop {
         let api::WatchResponse { token, news } = match news.message().await {
             Ok(Some(response)) => response,
-            Ok(None) => return tr!("the node closed it").to_owned(),
+            Ok(None) => return tr!("demo-watch-closed-by-node").to_owned(),
             Err(status) => return received(status.message()).into_owned(),
         };
         let index = token.as_ref().map_or(0, |token| token.index);
@@ -83,7 +83,7 @@ fn record_event(shared: &SharedState, index: u64, event: stored::Event) {
         Some(Event::Contact(event)) => shared.calls.happened(event),
         Some(Event::TermStarted(_)) => shared.term_began(index),
         Some(Event::Diverged(diverged)) => {
-            shared.tell(tr!("a replica differs at log index {index}", index = diverged.index));
+            shared.tell(tr!("demo-replica-diverged", index = diverged.index));
         }
         _ => {}
     }

@@ -74,12 +74,12 @@ impl Killer {
             Target::Leader => timeout(LEADER_WITHIN, self.leader_site(true)).await.ok().flatten(),
         };
         let Some(city) = city else {
-            return self.shared.tell(tr!("there is no leader whose city could be cut off").into());
+            return self.shared.tell(tr!("demo-partition-no-leader").into());
         };
         let number = self.next_narration_id();
         if let Err(error) = self.isolate(&city, number).await {
             let why = error.to_string();
-            self.say(number, &city, tr!("{city} was not cut off: {why}", city, why), true);
+            self.say(number, &city, tr!("demo-partition-failed", city, why), true);
         }
     }
 
@@ -107,7 +107,7 @@ impl Killer {
         let commands = plan::island_mode_commands(city, serves);
         for command in commands.map_err(|error| FloorError::Centre(error.to_string()))? {
             let done = self.client.administer(&command, REASON).await;
-            let what = tr!("the contact centre was not configured");
+            let what = tr!("demo-configure-failed");
             done.map_err(|error| FloorError::Client { what, error })?;
         }
         Ok(())
@@ -118,12 +118,12 @@ impl Killer {
         let near = self.addresses.iter().filter(|node| node.site == city);
         let near: Vec<_> = near.map(|node| node.endpoint.clone()).collect();
         let not_reached =
-            |error| FloorError::Client { what: tr!("the cluster cannot be talked to"), error };
+            |error| FloorError::Client { what: tr!("demo-cluster-unreachable"), error };
         let client = Client::new(badge, &near, RPC_TIMEOUT).map_err(not_reached)?;
         let drill = self.begin_drill(city).await?;
         let began = Instant::now();
         let cut_off_at = self.shared.failovers.since_start(began);
-        self.say(number, city, tr!("{city} is cut off: its callers wait", city), false);
+        self.say(number, city, tr!("demo-site-partitioned", city), false);
         let alone = Alone { site: city.to_owned(), cut_off_at, ..Alone::default() };
         let mut absence =
             PartitionState { badge, client, began, side: Side::Cluster, alone, story: number };
@@ -135,13 +135,8 @@ impl Killer {
         }
         let Alone { served_after, closed, live, .. } = absence.alone;
         let words = match served_after {
-            Some(_) => tr!(
-                "{city} is back. What it did alone: {closed} calls are over, {live} go on",
-                city,
-                closed,
-                live
-            ),
-            None => tr!("{site} is in service", site = city),
+            Some(_) => tr!("demo-site-merged", city, closed, live),
+            None => tr!("event-site-in-service", site = city),
         };
         self.say(number, city, words, true);
         self.shared.was_alone(absence.alone);
@@ -159,7 +154,7 @@ impl Killer {
         };
         let command = DrillCommand::Isolate { plan, expected: None }.into();
         let begun = self.client.administer(&command, REASON).await;
-        let what = tr!("the drill did not begin");
+        let what = tr!("demo-drill-failed");
         match begun.map_err(|error| FloorError::Client { what, error })?.reply {
             Reply::DrillStarted { drill, .. } => Ok(Some(drill)),
             _ => Ok(None),
@@ -247,7 +242,7 @@ impl Killer {
         self.cut_off.send_replace(Some(CutOff { city: site.clone(), island }));
         let after = *absence.alone.served_after.get_or_insert(absence.began.elapsed());
         let time = decimal(format!("{:.1}", after.as_secs_f64()));
-        let words = tr!("{city} serves its own callers, after {time} s", city = site, time);
+        let words = tr!("demo-island-started", city = site, time);
         self.say(absence.story, &site, words, false);
         absence.side = Side::Island { epoch, site, address };
         Ok(())

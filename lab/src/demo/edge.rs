@@ -188,7 +188,7 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
 
     fn ask(&mut self, command: Command) {
         if self.ingress.ask(command).is_none() {
-            self.shared.tell(tr!("the front end of {city} has too much to do", city = self.city));
+            self.shared.tell(tr!("demo-ingress-overloaded", city = self.city));
         }
     }
 
@@ -329,7 +329,7 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
             }
             IngressNews::Detached { endpoint, why, .. } => {
                 let (who, why) = (&self.city, received(&why));
-                self.shared.trouble(tr!("{who} at {endpoint}: {why}", who, endpoint, why));
+                self.shared.trouble(tr!("demo-client-error", who, endpoint, why));
             }
             IngressNews::Answered { command, result, .. } => self.answered(command, result),
             IngressNews::Happened { index, event } => {
@@ -376,7 +376,7 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
             Err(error @ ClientError::Refused { .. }) => {
                 let Refused { code, message, values, .. } = error.refusal().unwrap_or_default();
                 let why = format!("{code}: {}", refusal(&code, &message, &values));
-                self.shared.tell(tr!("{contact} was refused: {why}", contact, why));
+                self.shared.tell(tr!("demo-contact-rejected", contact, why));
                 self.shared.ledger.mark_unacknowledged(contact);
                 self.guests.remove(contact);
             }
@@ -384,11 +384,7 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
             // enqueued after all.
             Err(error) => {
                 let why = error.to_string();
-                self.shared.tell(tr!(
-                    "{contact} came to nothing: {why}",
-                    contact,
-                    why = received(&why)
-                ));
+                self.shared.tell(tr!("demo-contact-failed", contact, why = received(&why)));
                 self.shared.ledger.mark_unacknowledged(contact);
                 self.guests.remove(contact);
                 self.ask(Command::HangUp(HangUp { contact: contact.to_owned() }));
@@ -453,7 +449,7 @@ impl<A: Iterator<Item = Customer> + Send> Edge<A> {
             // Keep the contact in the ledger, since the cluster should know it.
             Verdict::Unknown => {
                 self.guests.remove(contact);
-                self.shared.tell(tr!("the cluster does not know {contact} any more", contact));
+                self.shared.tell(tr!("demo-contact-unknown", contact));
             }
         }
     }

@@ -44,12 +44,9 @@ pub(super) fn schedule(
     let bad = |why: String| {
         Failure::new(
             ErrorCode::BadSchedule,
-            tr!("this cannot be done"),
+            tr!("demo-schedule-invalid"),
             why,
-            tr!(
-                "kill a city while it runs, restore it later, both before the end: --duration 30s \
-             --kill lviv@10s --restore lviv@20s"
-            ),
+            tr!("demo-schedule-invalid-remedy"),
         )
     };
     let mut down: Vec<&Target> = Vec::new();
@@ -58,22 +55,22 @@ pub(super) fn schedule(
             && !CITIES.contains(&city.as_str())
         {
             let cities = CITIES.join(", ");
-            return Err(bad(tr!("there is no city {city}; the cities are {cities}", city, cities)));
+            return Err(bad(tr!("demo-schedule-unknown-site", city, cities)));
         }
         if duration.is_some_and(|duration| *at >= duration) {
-            return Err(bad(tr!("at {time} it is over already", time = format!("{at:?}"))));
+            return Err(bad(tr!("demo-schedule-after-end", time = format!("{at:?}"))));
         }
         let at_down = down.iter().position(|other| *other == target);
         match (deed, at_down) {
             (Deed::Kill, None) => down.push(target),
             (Deed::CutOff, _) if down.is_empty() => {}
             (Deed::CutOff, _) => {
-                return Err(bad(tr!("{target} is cut off while another city is out", target)));
+                return Err(bad(tr!("demo-schedule-overlap", target)));
             }
-            (Deed::Kill, Some(_)) => return Err(bad(tr!("{target} is killed twice", target))),
+            (Deed::Kill, Some(_)) => return Err(bad(tr!("demo-schedule-killed-twice", target))),
             (Deed::Restore, Some(at)) => drop(down.remove(at)),
             (Deed::Restore, None) => {
-                return Err(bad(tr!("{target} is restored before it is killed", target)));
+                return Err(bad(tr!("demo-schedule-restored-early", target)));
             }
         }
     }

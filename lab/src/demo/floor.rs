@@ -57,11 +57,11 @@ pub(super) enum FloorError {
         error: ClientError,
     },
     /// The centre file failed local validation.
-    #[error("{}", tr!("the centre of the demonstration: {why}", why = .0))]
+    #[error("{}", tr!("demo-centre-invalid", why = .0))]
     Centre(String),
     /// A step timed out.
     #[error("{}", tr!(
-        "{what} took longer than {within}; the last that went wrong: {last}",
+        "demo-step-timeout",
         what,
         within = format!("{within:?}"),
         last
@@ -175,8 +175,8 @@ impl Floor {
             }
             if Instant::now() >= until {
                 let (count, all) = (board.nodes.len(), self.addresses.len());
-                let last = tr!("{count} of {all} nodes answered", count, all);
-                return Err(timeout_error(tr!("founding the cluster"), last));
+                let last = tr!("demo-nodes-responded", count, all);
+                return Err(timeout_error(tr!("demo-step-bootstrap"), last));
             }
             sleep(POLL_INTERVAL).await;
         }
@@ -187,7 +187,7 @@ impl Floor {
         let refused = |error: CentreFileError| FloorError::Centre(error.to_string());
         let commands = plan::centre(count, now).and_then(|file| file.to_commands(now));
         let commands = commands.map_err(refused)?;
-        let what = tr!("the contact centre was not configured");
+        let what = tr!("demo-configure-failed");
         let mut agents = Vec::new();
         for command in commands {
             if let Command::Config(ConfigCommand::Put(Put { object: Object::Agent(_), .. })) =
@@ -246,10 +246,11 @@ impl Floor {
         while self.shared.present() < all {
             if Instant::now() >= until {
                 let there = self.shared.present();
-                let mut last = tr!("{there} of {all} were there", there, all);
+                let mut last = tr!("demo-clients-connected", there, all);
                 last += "; ";
-                last += self.shared.last_transient_error().as_deref().unwrap_or(tr!("nothing"));
-                return Err(timeout_error(tr!("connecting front ends and desktops"), last));
+                last +=
+                    self.shared.last_transient_error().as_deref().unwrap_or(tr!("value-nothing"));
+                return Err(timeout_error(tr!("demo-step-connect"), last));
             }
             sleep(POLL_INTERVAL).await;
         }
@@ -280,7 +281,7 @@ impl Floor {
 
     /// Returns the total handling and available time of all agents so far, in milliseconds.
     pub async fn occupancy(&self) -> Result<(u64, u64), FloorError> {
-        let what = tr!("the agents cannot be listed");
+        let what = tr!("demo-agent-list-failed");
         let ask = api::ListAgentsRequest { page_size: 1_000, ..Default::default() };
         let listed = self.client.ask(ask).await;
         let listed = listed.map_err(|error| FloorError::Client { what, error })?;
@@ -331,7 +332,7 @@ async fn join_or_abort(tasks: &mut JoinSet<()>) -> bool {
 }
 
 fn client(identity: &Identity) -> Result<Client, FloorError> {
-    let what = tr!("the cluster cannot be talked to");
+    let what = tr!("demo-cluster-unreachable");
     Client::new(identity, &[], RPC_TIMEOUT).map_err(|error| FloorError::Client { what, error })
 }
 

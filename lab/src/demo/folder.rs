@@ -27,7 +27,7 @@ impl Folder {
         if let Some(path) = given {
             return match fs::read_dir(path).map(|mut entries| entries.next().is_some()) {
                 Ok(false) => Ok(Self { path: path.to_owned(), is_own: false }),
-                Ok(true) => Err(refused(path, tr!("there is something in it already"))),
+                Ok(true) => Err(refused(path, tr!("demo-directory-not-empty"))),
                 Err(error) if error.kind() == io::ErrorKind::NotFound => {
                     let made = DirBuilder::new().recursive(true).mode(0o700).create(path);
                     made.map_err(|error| refused(path, &error.to_string()))?;
@@ -48,7 +48,7 @@ impl Folder {
                 Err(error) => return Err(refused(&path, &error.to_string())),
             }
         }
-        Err(refused(&path, tr!("a hundred like it are there already")))
+        Err(refused(&path, tr!("demo-directory-names-exhausted")))
     }
 
     pub fn path(&self) -> &Path {
@@ -59,8 +59,7 @@ impl Folder {
     pub fn finish(&self, was_good: bool, cluster: &LocalCluster, say: impl FnOnce(&str)) {
         let path = self.path.display();
         if !self.is_own || !was_good {
-            let words =
-                tr!("everything is in {folder}; the logs are node-1.log and so on", folder = path);
+            let words = tr!("demo-directory-kept", folder = path);
             return say(&words);
         }
         let files = || match fs::remove_dir_all(self.path.join(telephone::FOLDER)) {
@@ -68,10 +67,8 @@ impl Folder {
             _ => Ok(()),
         };
         match cluster.remove_data().and_then(|()| files()) {
-            Ok(()) => say(&tr!("logs: {folder}/node-*.log", folder = path)),
-            Err(error) => {
-                say(&tr!("{folder} could not be tidied up: {error}", folder = path, error))
-            }
+            Ok(()) => say(&tr!("demo-logs-hint", folder = path)),
+            Err(error) => say(&tr!("demo-directory-cleanup-failed", folder = path, error)),
         }
     }
 }
@@ -79,9 +76,9 @@ impl Folder {
 fn refused(path: &Path, why: &str) -> Failure {
     Failure::new(
         ErrorCode::LocalCluster,
-        tr!("{folder} cannot be used", folder = path.display()),
+        tr!("demo-directory-unusable", folder = path.display()),
         why,
-        tr!("give --data a folder that is empty or not there yet, where you may write"),
+        tr!("demo-directory-unusable-remedy"),
     )
 }
 

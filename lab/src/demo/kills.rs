@@ -79,7 +79,7 @@ impl NodeProcesses {
     /// Fails if a node exited without being killed.
     pub fn check_no_crash(&self) -> Result<(), LocalError> {
         match self.crashed_node() {
-            Some(node) => Err(self.cluster().stuck(node, tr!("has ended by itself"))),
+            Some(node) => Err(self.cluster().stuck(node, tr!("demo-node-exited"))),
             None => Ok(()),
         }
     }
@@ -274,7 +274,7 @@ impl Killer {
             },
         };
         if machines.nodes_at(&city).iter().all(|node| !machines.running().contains(node)) {
-            shared.tell(tr!("{city} is down already", city));
+            shared.tell(tr!("demo-site-already-down", city));
             return None;
         }
         let look = Callers::look(&self.client);
@@ -289,12 +289,12 @@ impl Killer {
         let had_leader = leader.as_ref() == Some(&city);
         if let Some(callers) = &callers {
             let Facts { waited, talked, .. } = callers.facts();
-            shared.tell(tr!("{waited} wait, {talked} talk", waited, talked));
+            shared.tell(tr!("demo-contact-counts", waited, talked));
         }
         shared.tell(if had_leader {
-            tr!("{city}, the leader's city, is killed: kill -9 to all of its nodes", city)
+            tr!("demo-leader-site-killed", city)
         } else {
-            tr!("{city} is killed: kill -9 to all of its nodes", city)
+            tr!("demo-site-killed", city)
         });
         shared.failovers.killed(&city, had_leader);
         let (machines, name) = (machines.clone(), city.clone());
@@ -304,7 +304,7 @@ impl Killer {
     }
 
     async fn restore(&self, city: String) -> Result<(), LocalError> {
-        self.shared.tell(tr!("the nodes of {city} are started again", city));
+        self.shared.tell(tr!("demo-site-restarting", city));
         self.shared.failovers.restored(&city);
         let machines = self.machines.clone();
         // After a panic the nodes stay down, which is detected later.
@@ -312,7 +312,7 @@ impl Killer {
     }
 
     fn report_no_leader(&self) {
-        let none = tr!("there is no leader whose city could be killed or restored");
+        let none = tr!("demo-kill-no-leader");
         self.shared.tell(none.to_owned());
     }
 
@@ -353,7 +353,7 @@ impl SiteLoss {
             publish_narration(&story, Story { number, site: city.clone(), words, is_over });
         };
         let Facts { waited, talked, .. } = callers.facts();
-        tell(tr!("{waited} wait, {talked} talk: {city} is lost", waited, talked, city), false);
+        tell(tr!("demo-site-lost", waited, talked, city), false);
         let follow = async {
             let (mut was_out, mut was_lost, mut is_routed) = (false, false, false);
             let mut told = String::new();
@@ -364,7 +364,7 @@ impl SiteLoss {
                 if !is_routed && let Some(after) = shared.failovers.routed_again(&city) {
                     is_routed = true;
                     let ms = after.as_millis();
-                    shared.tell(tr!("contacts were routed again after {ms} ms", ms));
+                    shared.tell(tr!("demo-routing-resumed", ms));
                 }
                 let board = board.borrow().clone();
                 let state = board.state(&city);
@@ -387,7 +387,7 @@ impl SiteLoss {
                     told = words;
                 }
                 if is_back {
-                    return shared.tell(tr!("{site} is in service", site = city));
+                    return shared.tell(tr!("event-site-in-service", site = city));
                 }
             }
         };

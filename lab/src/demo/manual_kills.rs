@@ -38,8 +38,8 @@ impl Killer {
         let was_leader = self.board.borrow().leader().is_some_and(|(leader, _)| leader == node);
         shared.failovers.killed(&site, was_leader);
         shared.tell(match was_leader {
-            true => tr!("node {node} in {site}, the leader, was stopped externally", node, site),
-            false => tr!("node {node} in {site} was stopped externally", node, site),
+            true => tr!("demo-leader-stopped-externally", node, site),
+            false => tr!("demo-node-stopped-externally", node, site),
         });
         let rerouted = async {
             loop {
@@ -51,11 +51,11 @@ impl Killer {
         };
         let report = async {
             if let Ok(ms) = tokio::time::timeout(REROUTING_TIMEOUT, rerouted).await {
-                shared.tell(tr!("contacts were routed again after {ms} ms", ms));
+                shared.tell(tr!("demo-routing-resumed", ms));
             }
         };
         tokio::join!(report, sleep(RESTART_DELAY));
-        shared.tell(tr!("restarting node {node} in {site}", node, site));
+        shared.tell(tr!("demo-node-restarting", node, site));
         shared.failovers.restored(&site);
         let machines = self.machines.clone();
         spawn_blocking(move || machines.start_node(node)).await.unwrap_or(Ok(()))

@@ -79,7 +79,7 @@ pub fn run(args: &DemoArgs, out: &mut impl Write, err: &mut impl Write) -> ExitC
     let runtime = match runtime::Builder::new_multi_thread().enable_all().build() {
         Ok(runtime) => runtime,
         Err(error) => {
-            return fail(&host_failure(tr!("the system gives no threads: {error}", error)), err);
+            return fail(&host_failure(tr!("demo-threads-failed", error)), err);
         }
     };
     let done =
@@ -102,9 +102,9 @@ fn fail(failure: &Failure, err: &mut impl Write) -> ExitCode {
 fn host_failure(why: String) -> Failure {
     Failure::new(
         ErrorCode::LocalCluster,
-        tr!("the demonstration does not begin"),
+        tr!("demo-not-started"),
         why,
-        tr!("end something else, or raise the limit, and run it again"),
+        tr!("demo-system-error-remedy"),
     )
 }
 
@@ -120,15 +120,14 @@ async fn demo(
     if duration.is_some_and(|duration| duration.is_zero() || duration > DURATION_MAX) {
         return Err(Failure::new(
             ErrorCode::BadSchedule,
-            tr!("the demonstration does not begin"),
-            tr!("it may take from 1 ms to a day"),
-            tr!("give --duration a time such as 30s or 10m"),
+            tr!("demo-not-started"),
+            tr!("demo-duration-invalid-cause"),
+            tr!("demo-duration-invalid-remedy"),
         ));
     }
     let deeds = failover::schedule(args, duration)?;
     let folder = Folder::prepare(args.data.as_deref())?;
-    let stop = Stop::listen()
-        .map_err(|error| host_failure(tr!("the system gives no signals: {error}", error)))?;
+    let stop = Stop::listen().map_err(|error| host_failure(tr!("demo-signals-failed", error)))?;
     let phones = tokio::select! {
         phones = phones(args, &folder, progress) => phones?,
         () = stop.asked() => return Err(interrupted()),
@@ -146,7 +145,7 @@ async fn demo(
     };
     // Dropping the last sender makes the console release the terminal.
     progress.console = None;
-    progress.say(tr!("stopping the nodes…"));
+    progress.say(tr!("demo-progress-stopping"));
     let stopping = machines.clone();
     let stopped = spawn_blocking(move || {
         // Stop the phones first, so that active calls are hung up properly.
@@ -174,7 +173,7 @@ async fn phones(
     if !args.asterisk {
         return Ok(Phones::Disabled);
     }
-    progress.say(tr!("starting an Asterisk…"));
+    progress.say(tr!("demo-progress-asterisk"));
     let phones = Phones::prepare(folder.path(), args.asterisk_listen).await?;
     if let Some(words) = phones.words() {
         progress.say(&words);

@@ -29,8 +29,8 @@ impl Progress<'_> {
 pub(super) fn output_failure(error: &io::Error) -> Failure {
     Failure::new(
         ErrorCode::Output,
-        tr!("what happens could not be written"),
+        tr!("demo-output-failed"),
         error.to_string(),
-        tr!("look at where standard output goes, and run the command again"),
+        tr!("output-write-failed-remedy"),
     )
 }

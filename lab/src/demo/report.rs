@@ -230,22 +230,22 @@ impl Report {
             counts.collect::<Vec<_>>().join(", ")
         };
         let duration = decimal(format!("{:.1}", self.duration_s));
-        let run = tr!("{duration} s, seed {seed}", duration, seed = self.seed);
+        let run = tr!("demo-summary-heading", duration, seed = self.seed);
         let mut by_end = vec![
-            (tr!("came"), contacts.offered),
-            (tr!("answered"), contacts.answered),
-            (tr!("left unanswered"), contacts.abandoned),
-            (tr!("still waiting"), contacts.waiting),
+            (tr!("demo-summary-offered"), contacts.offered),
+            (tr!("word-answered"), contacts.answered),
+            (tr!("demo-summary-abandoned"), contacts.abandoned),
+            (tr!("demo-summary-waiting"), contacts.waiting),
         ];
         if contacts.ended_otherwise > 0 {
-            by_end.push((tr!("ended otherwise"), contacts.ended_otherwise));
+            by_end.push((tr!("demo-summary-other"), contacts.ended_otherwise));
         }
         writeln!(text, "{run}: {}", counted(&by_end))?;
-        let in_time = tr!("answered in {time} s", time = decimal(level.target_s.to_string()));
+        let in_time = tr!("demo-summary-service-level", time = decimal(level.target_s.to_string()));
         let figures = [
             (in_time.as_str(), percent(level.negative, 1)),
-            (tr!("average speed of answer"), seconds(self.asa_s)),
-            (tr!("occupancy"), percent(self.occupancy, 1)),
+            (tr!("demo-summary-asa"), seconds(self.asa_s)),
+            (tr!("demo-summary-occupancy"), percent(self.occupancy, 1)),
         ];
         let figures = figures.map(|(name, value)| format!("{name} {value}"));
         writeln!(text, "{}", figures.join(", "))?;
@@ -253,42 +253,38 @@ impl Report {
         for Failover { site, killed_at_s, routed_again_ms, had_leader, restored_at_s } in untold {
             let at = decimal(killed_at_s.to_string());
             let killed = match had_leader {
-                true => tr!("{site} was killed with the leader at {at} s", site, at),
-                false => tr!("{site} was killed at {at} s", site, at),
+                true => tr!("demo-summary-leader-site-killed", site, at),
+                false => tr!("demo-summary-site-killed", site, at),
             };
             let again = match routed_again_ms {
-                Some(ms) => tr!("contacts were routed again after {ms} ms", ms),
-                None => tr!("contacts were not routed again").to_owned(),
+                Some(ms) => tr!("demo-routing-resumed", ms),
+                None => tr!("demo-summary-routing-not-resumed").to_owned(),
             };
             write!(text, "{killed}: {again}")?;
             if let Some(at) = restored_at_s {
                 let at = decimal(at.to_string());
-                write!(text, "; {}", tr!("started again at {at} s", at))?;
+                write!(text, "; {}", tr!("demo-summary-site-restarted", at))?;
             }
             writeln!(text)?;
         }
         let untold = self.cut_off.iter().filter(|_| !self.is_told);
         for CutOff { site, cut_off_at_s, served_after_ms, closed, live } in untold {
             let at = decimal(cut_off_at_s.to_string());
-            let cut_off = tr!("{site} was cut off at {at} s", site, at);
+            let cut_off = tr!("demo-summary-site-partitioned", site, at);
             let served = match served_after_ms {
-                Some(ms) => tr!(
-                    "it served its own callers after {ms} ms, and gave back {closed} calls that were \
-                     over and {live} others",
-                    ms,
-                    closed,
-                    live
-                ),
-                None => tr!("it did not serve its own callers").to_owned(),
+                Some(ms) => tr!("demo-summary-island", ms, closed, live),
+                None => tr!("demo-summary-no-island").to_owned(),
             };
             writeln!(text, "{cut_off}: {served}")?;
         }
-        let faults =
-            [(tr!("lost"), contacts.lost), (tr!("offered twice"), contacts.double_offered)];
+        let faults = [
+            (tr!("state-lost"), contacts.lost),
+            (tr!("demo-summary-offered-twice"), contacts.double_offered),
+        ];
         writeln!(text, "{}", counted(&faults))?;
         match &self.state_hash {
-            Some(hash) => writeln!(text, "{}", tr!("all nodes have the same state: {hash}", hash)),
-            None => writeln!(text, "{}", tr!("THE NODES DO NOT HAVE THE SAME STATE")),
+            Some(hash) => writeln!(text, "{}", tr!("demo-summary-states-equal", hash)),
+            None => writeln!(text, "{}", tr!("demo-summary-states-diverged")),
         }
     }
 }

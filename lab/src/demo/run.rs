@@ -133,10 +133,10 @@ impl Run<'_> {
             }
         }
         if floor.is_cut_off() {
-            progress.say(tr!("the city that is cut off comes back first…"));
+            progress.say(tr!("demo-progress-awaiting-merge"));
         }
         if !floor.mend().await {
-            progress.say(tr!("it did not come back in time"));
+            progress.say(tr!("demo-merge-timeout"));
         }
         self.print_events(&floor, began, out, progress)?;
         // Take the measurements at the end of the arrival period.
@@ -151,19 +151,19 @@ impl Run<'_> {
         let counts = floor.shared.ledger.counts();
         let leader_changes = floor.shared.terms() - terms;
         let occupancy = floor.occupancy().await.map_err(|error| not_open(&error))?;
-        progress.say(tr!("closing: agents end their conversations and log out…"));
+        progress.say(tr!("demo-progress-closing"));
         if !floor.close().await {
-            progress.say(tr!("some agents could not log out in time"));
+            progress.say(tr!("demo-logout-timeout"));
         }
         // The kill tasks end with the phase; restarted nodes keep running.
         join_kill_tasks(&mut killing).await?;
         join_kill_tasks(&mut watching).await?;
         if !floor.leave().await {
-            progress.say(tr!("some commands have no outcome yet"));
+            progress.say(tr!("demo-commands-pending"));
         }
         self.print_events(&floor, began, out, progress)?;
         machines.check_no_crash().map_err(|error| local(&error))?;
-        progress.say(tr!("comparing what was acknowledged with what the cluster knows…"));
+        progress.say(tr!("demo-progress-verifying"));
         let open = floor.shared.ledger.open();
         let lost = verify::lost(&floor.client, open).await.map_err(silent)?;
         let running = machines.running();
@@ -196,12 +196,12 @@ impl Run<'_> {
         progress: &mut Progress<'_>,
     ) -> Result<Pages, Failure> {
         floor.wait_for_cluster().await.map_err(|error| not_open(&error))?;
-        progress.say(tr!("configuring four queues and sixty agents…"));
+        progress.say(tr!("demo-progress-configuring"));
         let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
         let now = LogTime(now.as_millis() as u64);
         let DemoArgs { agents, seed, .. } = *self.args;
         floor.configure(agents, now).await.map_err(|error| not_open(&error))?;
-        progress.say(tr!("agents log in…"));
+        progress.say(tr!("demo-progress-logins"));
         let client = floor.client.clone();
         let pages = Pages::open(self.folder.path(), &badges.pages, &client, now);
         let (connected, pages) = tokio::join!(floor.connect(badges, agents, seed), pages);
@@ -217,14 +217,14 @@ impl Run<'_> {
         );
         let mut lines = vec![about.into_owned()];
         lines.extend_from_slice(welcome);
-        lines.push(tr!("Leaving the console (q), or Ctrl-C, ends it.").to_owned());
+        lines.push(tr!("demo-quit-hint").to_owned());
         if is_interactive() {
-            let key = tr!("Press K to lose a city, and see what becomes of its callers");
+            let key = tr!("console-demo-hint");
             lines.push(format!("{key}."));
-            lines.push(tr!("Press C to cut it off instead: it serves its own callers.").to_owned());
+            lines.push(tr!("demo-partition-hint").to_owned());
         }
         lines.extend(self.phones.words());
-        lines.push(tr!("Logs: {folder}/node-*.log", folder = self.folder.path().display()));
+        lines.push(tr!("demo-logs-line", folder = self.folder.path().display()));
         admin_tui::write(&format!("\n{}\n\n", lines.join("\n")), out)
     }
 
@@ -245,7 +245,7 @@ impl Run<'_> {
     ) -> Result<bool, Failure> {
         let line = |(at, what): (Instant, String)| {
             let since = at.saturating_duration_since(began).as_secs_f64();
-            format!("{} {}  {what}", decimal(format!("{since:>7.1}")), tr!("s"))
+            format!("{} {}  {what}", decimal(format!("{since:>7.1}")), tr!("unit-seconds-short"))
         };
         floor.shared.calls.news().into_iter().for_each(|call| progress.say(&line(call)));
         let news = if self.is_headless { floor.shared.news() } else { Vec::new() };

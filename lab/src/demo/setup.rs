@@ -34,7 +34,7 @@ pub(super) async fn set_up(
 ) -> Result<(NodeProcesses, Arc<ClientIdentities>, Vec<NodeAddress>), Failure> {
     let daemon =
         Daemon::for_current_exe().map_err(|error| local(&LocalError::CurrentExe(error)))?;
-    progress.say(tr!("founding a cluster of three cities…"));
+    progress.say(tr!("demo-progress-bootstrap"));
     let path = folder.path().to_owned();
     let call = telephone.map(Telephone::uri);
     let founded = blocking(move || {
@@ -67,7 +67,7 @@ pub(super) async fn set_up(
     for node in nodes {
         while !machines.cluster().is_up(node).map_err(|error| local(&error))? {
             if Instant::now() >= until {
-                let late = machines.cluster().stuck(node, tr!("does not listen"));
+                let late = machines.cluster().stuck(node, tr!("demo-node-not-listening"));
                 return Err(local(&late));
             }
             sleep(POLL_INTERVAL).await;
@@ -87,9 +87,9 @@ async fn blocking<T: Send + 'static>(
     spawn_blocking(work).await.map_err(|error| {
         Failure::new(
             ErrorCode::LocalCluster,
-            tr!("the demonstration does not begin"),
+            tr!("demo-not-started"),
             error.to_string(),
-            tr!("report this with the command that led to it"),
+            tr!("error-report-bug-remedy"),
         )
     })
 }

@@ -92,20 +92,17 @@ impl Facts {
     pub fn words(&self) -> String {
         let Self { waited, misplaced, talked, cut, lost } = *self;
         let waited = match misplaced {
-            0 if waited == 0 => tr!("Nobody waited.").to_owned(),
-            0 => tr!(
-                "{waited} waited, and kept the place." | "{waited} waited: all kept their places.",
-                waited
-            ),
-            count => tr!("{waited} waited. PLACES LOST: {count}.", waited, count),
+            0 if waited == 0 => tr!("demo-story-queue-empty").to_owned(),
+            0 => tr!("demo-story-positions-kept", waited),
+            count => tr!("demo-story-positions-lost", waited, count),
         };
         let talked = match cut {
-            0 => tr!("{talked} conversation goes on." | "{talked} conversations go on.", talked),
-            count => tr!("{talked} talked. CUT OFF: {count}.", talked, count),
+            0 => tr!("demo-story-conversations-kept", talked),
+            count => tr!("demo-story-conversations-dropped", talked, count),
         };
         let lost = match lost {
-            0 => tr!("0 lost.").to_owned(),
-            lost => tr!("{lost} LOST.", lost),
+            0 => tr!("demo-story-none-lost").to_owned(),
+            lost => tr!("demo-story-contacts-lost", lost),
         };
         format!("{waited} {talked} {lost}")
     }

@@ -14,22 +14,15 @@ pub(super) fn line(board: &Board, shared: &SharedState, began: Instant) -> Strin
         shared.ledger.counts();
     let seconds = began.elapsed().as_secs();
     let leader = match board.leader() {
-        Some((node, _)) => tr!("leader node {node}", node),
-        None => tr!("leader none").to_owned(),
+        Some((node, _)) => tr!("demo-status-leader", node),
+        None => tr!("demo-status-no-leader").to_owned(),
     };
     let state = |site: &SiteStatus| format!("{} {}", site.id, fixed(word(site)));
     let sites: Vec<_> =
         board.best().map_or(Vec::new(), |said| said.cluster.sites.iter().map(state).collect());
-    let counts = tr!(
-        "offered {offered}, answered {answered}, abandoned {abandoned}, waiting {waiting}, offered \
-         twice {twice}",
-        offered,
-        answered,
-        abandoned,
-        waiting,
-        twice = double_offered
-    );
-    format!("{seconds:>4} {}  {counts}; {leader}; {}", tr!("s"), sites.join(", "))
+    let counts =
+        tr!("demo-status-counts", offered, answered, abandoned, waiting, twice = double_offered);
+    format!("{seconds:>4} {}  {counts}; {leader}; {}", tr!("unit-seconds-short"), sites.join(", "))
 }
 
 /// Returns today's counters.

@@ -34,7 +34,7 @@ const LOG_LINES_SHOWN: usize = 10;
 #[derive(Debug, thiserror::Error)]
 pub enum LocalError {
     /// The current executable could not be located.
-    #[error("{}", tr!("this program cannot be found: {error}", error = .0))]
+    #[error("{}", tr!("local-binary-not-found", error = .0))]
     CurrentExe(io::Error),
     #[error("{path}: {error}")]
     File {
@@ -50,7 +50,7 @@ pub enum LocalError {
         said: String,
     },
     /// A node failed to start or stop.
-    #[error("{}\n{end}", tr!("node {node} {what}; its log {log} ends with:", node, what, log))]
+    #[error("{}\n{end}", tr!("local-node-failed", node, what, log))]
     Node {
         node: u64,
         /// What the node failed to do.
@@ -115,7 +115,7 @@ impl LocalCluster {
         fs::write(&path, text).map_err(|error| failed(&path, error))?;
         let mut found = daemon.command("found");
         found.arg("--plan").arg(&path).arg("--out").arg(folder.join("cluster"));
-        run(tr!("the cluster was not founded"), &mut found)?;
+        run(tr!("local-bootstrap-failed"), &mut found)?;
         let cluster = Self {
             daemon,
             folder: folder.to_owned(),
@@ -190,7 +190,7 @@ impl LocalCluster {
             for endpoint in &self.endpoints {
                 issue.arg("--endpoint").arg(endpoint);
             }
-            run(tr!("the identity was not issued"), &mut issue)?;
+            run(tr!("issue-identity-failed"), &mut issue)?;
         }
         load(&path)
     }
@@ -226,7 +226,7 @@ impl LocalCluster {
         for node in self.nodes() {
             while !self.is_up(node)? {
                 if Instant::now() > deadline {
-                    return Err(self.stuck(node, tr!("does not listen")));
+                    return Err(self.stuck(node, tr!("demo-node-not-listening")));
                 }
                 std::thread::sleep(LOOK_EVERY);
             }
@@ -242,7 +242,7 @@ impl LocalCluster {
         }
         match self.is_running(node) {
             true => Ok(false),
-            false => Err(self.stuck(node, tr!("does not start"))),
+            false => Err(self.stuck(node, tr!("local-node-start-failed"))),
         }
     }
 
@@ -305,7 +305,7 @@ impl LocalCluster {
                 std::thread::sleep(LOOK_EVERY);
             }
         }
-        late.map_or(Ok(()), |node| Err(self.stuck(node, tr!("did not stop"))))
+        late.map_or(Ok(()), |node| Err(self.stuck(node, tr!("local-node-stop-failed"))))
     }
 
     /// Removes all files except the logs.

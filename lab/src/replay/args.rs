@@ -78,10 +78,7 @@ impl FromStr for Speed {
         if text == "max" {
             return Ok(Self::Max);
         }
-        text.parse().map(Self::Times).map_err(|_| {
-            tr!("write `max`, or how many times faster than it happened: a whole number from 1")
-                .into()
-        })
+        text.parse().map(Self::Times).map_err(|_| tr!("replay-speed-invalid").into())
     }
 }
 
@@ -95,19 +92,17 @@ impl fmt::Display for Speed {
 }
 
 fn parse_contact(text: &str) -> Result<ContactId, String> {
-    let form = tr!("write 1 to 128 printable ASCII characters");
+    let form = tr!("value-printable-ascii-invalid");
     ContactId::new(text).map_err(|why| format!("{why}: {form}"))
 }
 
 fn parse_encoding(text: &str) -> Result<&'static Encoding, String> {
     let known = Encoding::for_label_no_replacement(text.as_bytes());
-    known.ok_or_else(|| {
-        tr!("write a name that browsers know, such as windows-1251 or koi8-u").into()
-    })
+    known.ok_or_else(|| tr!("replay-encoding-invalid").into())
 }
 
 fn parse_city(text: &str) -> Result<SiteId, String> {
-    let form = tr!("write a-z, 0-9, '.', '_' and '-', at most 63, such as `kyiv`");
+    let form = tr!("replay-site-name-invalid");
     SiteId::new(text).map_err(|why| format!("{why}: {form}"))
 }
 

@@ -42,9 +42,9 @@ const GRADE: u32 = 1;
 /// An error deriving a centre from a log.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CentreError {
-    #[error("{}", tr!("no answered call names its server, so there are no agents"))]
+    #[error("{}", tr!("replay-no-agents"))]
     NoAgents,
-    #[error("{}", tr!("there is no city"))]
+    #[error("{}", tr!("replay-no-sites"))]
     NoSites,
     /// A name is invalid.
     #[error("{}", rejection(.0))]

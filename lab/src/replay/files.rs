@@ -43,9 +43,9 @@ pub(super) fn read_log(
     if paths.len() > FILES_MAX {
         return Err(Failure::new(
             ErrorCode::NotACallLog,
-            tr!("{files} files are not read as one log", files = paths.len()),
-            tr!("at most {max} are", max = FILES_MAX),
-            tr!("join them first, as in `zcat --force queue_log* > joined`"),
+            tr!("replay-too-many-files", files = paths.len()),
+            tr!("replay-too-many-files-cause", max = FILES_MAX),
+            tr!("replay-too-many-files-remedy"),
         ));
     }
     let files: Result<Vec<_>, _> = paths.iter().map(|path| LogFile::open(path, encoding)).collect();
@@ -91,9 +91,9 @@ fn read(
             None => {
                 return Err(Failure::new(
                     ErrorCode::NotACallLog,
-                    tr!("{file} is not read together with others", file = path.display()),
-                    tr!("only files of an Asterisk's queue_log are, and it is none"),
-                    tr!("leave it out, or give it alone"),
+                    tr!("replay-file-not-combinable", file = path.display()),
+                    tr!("replay-file-not-combinable-cause"),
+                    tr!("replay-file-not-combinable-remedy"),
                 ));
             }
         }
@@ -107,25 +107,25 @@ fn no_calls(from: &str, log: &CallLog) -> Failure {
         .iter()
         .zip(log.first_skipped.values())
         .map(|((reason, count), line)| {
-            tr!("{count} {reason}, first line {line}", count, reason = reason.slug(), line)
+            tr!("replay-skip-reason", count, reason = reason.slug(), line)
         })
         .collect();
     let lines = log.data_lines;
     let why = match reasons.as_slice() {
         _ if log.queue_log.is_some() => {
-            tr!("its {lines} lines have no call whose way through a queue is known", lines)
+            tr!("replay-no-complete-calls", lines)
         }
-        [] => tr!("it has nothing but a header").into(),
+        [] => tr!("replay-header-only").into(),
         some => {
             let reasons = some.join("; ");
-            tr!("none of its {lines} lines is a call: {reasons}", lines, reasons)
+            tr!("replay-no-valid-calls", lines, reasons)
         }
     };
     Failure::new(
         ErrorCode::NoCalls,
-        tr!("{from} has nothing to replay", from),
+        tr!("replay-no-calls", from),
         why,
-        tr!("give a call log with calls that were queued or answered"),
+        tr!("replay-no-calls-remedy"),
     )
 }
 
@@ -135,7 +135,7 @@ fn not_a_log(path: &Path, error: &CallLogError) -> Failure {
     }
     Failure::new(
         ErrorCode::NotACallLog,
-        tr!("{file} is not read as a call log", file = path.display()),
+        tr!("replay-log-unreadable", file = path.display()),
         error.to_string(),
         error.remedy(),
     )
@@ -147,8 +147,8 @@ fn unreadable(path: &Path, error: &io::Error) -> Failure {
     match error.kind() {
         // These errors come from the gzip decoder.
         Kind::InvalidInput | Kind::InvalidData | Kind::UnexpectedEof => Failure {
-            why: tr!("it is compressed with gzip, and damaged or cut off ({error})", error),
-            remedy: tr!("copy it again, or read what is left of it with `zcat`").into(),
+            why: tr!("replay-gzip-corrupt-cause", error),
+            remedy: tr!("replay-gzip-corrupt-remedy").into(),
             ..failure
         },
         _ => failure,

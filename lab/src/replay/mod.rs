@@ -73,17 +73,13 @@ impl Verifiable for ReplayResults {
         let (lost, twice) = (ledger.lost(), ledger.double_offered());
         let mut broken = Vec::new();
         if lost > 0 {
-            broken.push(tr!("{lost} contact was lost" | "{lost} contacts were lost", lost));
+            broken.push(tr!("replay-contacts-lost", lost));
         }
         if twice > 0 {
-            broken.push(tr!(
-                "{twice} contact was offered twice at a time"
-                    | "{twice} contacts were offered twice at a time",
-                twice
-            ));
+            broken.push(tr!("replay-contacts-double-offered", twice));
         }
         if self.state_hash_equal == Some(false) {
-            broken.push(tr!("the nodes have different states").to_owned());
+            broken.push(tr!("bench-states-diverged").to_owned());
         }
         (!broken.is_empty()).then(|| broken.join("; "))
     }
@@ -106,11 +102,11 @@ pub fn run(args: &ReplayArgs, err: &mut dyn Write) -> Result<Answer, Failure> {
     {
         return Err(Failure::new(
             ErrorCode::NoSuchCall,
-            tr!("{asked} cannot be explained", asked),
-            tr!("no call of the log has this id"),
+            tr!("replay-explain-unknown", asked),
+            tr!("replay-explain-unknown-cause"),
             match log.queue_log {
-                Some(_) => tr!("write the id of the call as the log has it, as in 1797752072.2"),
-                None => tr!("write line, call id and date joined, as in AA0101-34536-990201"),
+                Some(_) => tr!("replay-explain-queue-log-remedy"),
+                None => tr!("replay-explain-table-remedy"),
             },
         ));
     }
@@ -132,9 +128,9 @@ pub fn run(args: &ReplayArgs, err: &mut dyn Write) -> Result<Answer, Failure> {
 fn stopped(why: &Rejection) -> Failure {
     Failure::new(
         ErrorCode::CentreRefused,
-        tr!("the replay stopped"),
+        tr!("replay-failed"),
         format!("{}: {}", why.code(), rejection(why)),
-        tr!("report this with the log and the command that led to it"),
+        tr!("replay-failed-remedy"),
     )
 }
 
@@ -158,18 +154,14 @@ fn log_start(calls: &[Call]) -> LogTime {
 fn check_cities(cities: &[SiteId]) -> Result<(), Failure> {
     let mut seen = BTreeSet::new();
     let why = if cities.len() > acd::limits::SITES_MAX {
-        tr!(
-            "{cities} cities are more than {max}",
-            cities = cities.len(),
-            max = acd::limits::SITES_MAX
-        )
+        tr!("replay-sites-over-limit", cities = cities.len(), max = acd::limits::SITES_MAX)
     } else if let Some(twice) = cities.iter().find(|city| !seen.insert(*city)) {
-        tr!("{twice} is named twice", twice)
+        tr!("replay-site-duplicate", twice)
     } else {
         return Ok(());
     };
-    let what = tr!("these cities cannot share the agents");
-    let remedy = tr!("name each city once, as in --cities kyiv,lviv,dnipro");
+    let what = tr!("replay-sites-invalid");
+    let remedy = tr!("replay-sites-invalid-remedy");
     Err(Failure::new(ErrorCode::BadCities, what, why, remedy))
 }
 
@@ -185,7 +177,7 @@ fn centre_comment(from: &str) -> String {
 fn refused(error: &CentreFileError) -> Failure {
     Failure::new(
         ErrorCode::CentreRefused,
-        tr!("the contact centre of this log is refused"),
+        tr!("replay-centre-rejected"),
         error.to_string(),
         error.remedy(),
     )
@@ -193,15 +185,12 @@ fn refused(error: &CentreFileError) -> Failure {
 
 fn centre_failure(from: &str, error: &CentreError) -> Failure {
     let (code, remedy) = match error {
-        CentreError::NoAgents => (
-            ErrorCode::NoAgents,
-            tr!("give a log in which at least one answered call has a server"),
-        ),
+        CentreError::NoAgents => (ErrorCode::NoAgents, tr!("replay-no-agents-remedy")),
         CentreError::NoSites | CentreError::Refused { .. } => {
-            (ErrorCode::BadCities, tr!("give shorter names, as in --cities kyiv,lviv,dnipro"))
+            (ErrorCode::BadCities, tr!("replay-site-names-too-long-remedy"))
         }
     };
-    let what = tr!("{from} makes no contact centre", from);
+    let what = tr!("replay-centre-underivable", from);
     Failure::new(code, what, error.to_string(), remedy)
 }
 

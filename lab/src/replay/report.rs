@@ -6,7 +6,7 @@ use std::fmt::Write;
 use acd::ids::ContactId;
 use acd::time::Millis;
 use admin_tui::Printable;
-use language::{in_context, tr};
+use language::tr;
 use serde::Serialize;
 
 use super::calls::queue_log::Summary;
@@ -128,54 +128,43 @@ impl Report {
             file, speed, data_lines, parsed, skipped, first_skipped, real, replayed, ..
         } = self;
         let lines = data_lines;
-        writeln!(
-            text,
-            "{}",
-            tr!(
-                "{file}: {parsed} calls in {lines} lines (times as UTC, speed {speed})",
-                file,
-                parsed,
-                lines,
-                speed
-            )
-        )?;
+        writeln!(text, "{}", tr!("replay-report-heading", file, parsed, lines, speed))?;
         for ((reason, count), line) in skipped.iter().zip(first_skipped.values()) {
             let (reason, count) = (format!("{:<20}", reason.slug()), format!("{count:>7}"));
-            let skipped = tr!("skipped {reason} {count}, first line {line}", reason, count, line);
+            let skipped = tr!("replay-report-skipped", reason, count, line);
             writeln!(text, "  {skipped}")?;
         }
         if let Some(log) = &self.log {
-            writeln!(text, "  {}", tr!("entries into queues: {entries}", entries = log.all))?;
+            writeln!(text, "  {}", tr!("replay-report-entries", entries = log.all))?;
             for (name, queue) in &log.queues {
                 writeln!(text, "    {name}: {queue}")?;
             }
         }
         writeln!(text)?;
-        let columns = [(tr!("really"), &real.outcome), (tr!("replayed"), &replayed.outcome)];
+        let columns = [
+            (tr!("replay-column-actual"), &real.outcome),
+            (tr!("replay-column-replayed"), &replayed.outcome),
+        ];
         write_columns(text, &columns)?;
         writeln!(text)?;
         let idle = percent(real.idle_while_waiting, 2);
-        writeln!(
-            text,
-            "{}",
-            tr!("really, somebody on shift was idle in {idle} of the waiting time", idle)
-        )?;
-        writeln!(text, "{}", tr!("still waiting {contacts}", contacts = replayed.waiting))?;
+        writeln!(text, "{}", tr!("replay-report-idle-share", idle))?;
+        writeln!(text, "{}", tr!("replay-report-waiting", contacts = replayed.waiting))?;
         let (lost, twice) = (replayed.lost, replayed.double_offered);
-        writeln!(text, "{}", tr!("lost {lost}, double offered {twice}", lost, twice))?;
+        writeln!(text, "{}", tr!("replay-report-integrity", lost, twice))?;
         for (code, count) in &replayed.refused {
             let (code, count) = (format!("{code:<24}"), format!("{count:>7}"));
-            writeln!(text, "{}", tr!("refused {code} {count}", code, count))?;
+            writeln!(text, "{}", tr!("replay-report-rejected", code, count))?;
         }
         for LongWait { contact, waited_s } in &replayed.longest_waits {
             let seconds = decimal(waited_s.to_string());
-            writeln!(text, "{}", tr!("long wait: {contact} {seconds} s", contact, seconds))?;
+            writeln!(text, "{}", tr!("replay-report-long-wait", contact, seconds))?;
         }
         let hash = &replayed.state_hash;
         let hash = match self.state_hash_equal {
-            None => tr!("state hash {hash}", hash),
-            Some(true) => tr!("state hash {hash}, equal on all nodes", hash),
-            Some(false) => tr!("state hash {hash}, NOT EQUAL on all nodes", hash),
+            None => tr!("replay-report-hash", hash),
+            Some(true) => tr!("replay-report-hash-equal", hash),
+            Some(false) => tr!("replay-report-hash-diverged", hash),
         };
         writeln!(text, "{hash}")?;
         if let Some(timeline) = &self.explained {
@@ -206,13 +195,13 @@ const NAME_WIDTH: usize = 24;
 fn write_columns(text: &mut String, columns: &[(&str, &Outcome)]) -> std::fmt::Result {
     type Cell = fn(&Outcome) -> String;
     let rows: [(&str, Cell); 7] = [
-        (in_context("calls: offered"), |o| o.offered.to_string()),
-        (tr!("answered"), |o| o.answered.to_string()),
-        (tr!("abandoned"), |o| o.abandoned.to_string()),
-        (tr!("abandon rate"), |o| percent(o.abandon_rate, 2)),
-        (tr!("answered in 20 s"), |o| percent(o.service_level_negative, 2)),
-        (tr!("average speed of answer"), |o| seconds(o.asa_s)),
-        (tr!("longest wait"), |o| seconds(o.wait_max_s)),
+        (tr!("replay-row-offered"), |o| o.offered.to_string()),
+        (tr!("word-answered"), |o| o.answered.to_string()),
+        (tr!("console-figure-abandoned"), |o| o.abandoned.to_string()),
+        (tr!("replay-row-abandon-rate"), |o| percent(o.abandon_rate, 2)),
+        (tr!("replay-row-service-level"), |o| percent(o.service_level_negative, 2)),
+        (tr!("demo-summary-asa"), |o| seconds(o.asa_s)),
+        (tr!("console-figure-longest-wait"), |o| seconds(o.wait_max_s)),
     ];
     let longest = rows.iter().map(|(name, _)| name.chars().count()).max();
     let width = longest.unwrap_or(0).max(NAME_WIDTH);

@@ -81,22 +81,18 @@ impl Timeline {
 
     /// Writes the timeline as text.
     pub fn write(&self, text: &mut String) -> std::fmt::Result {
-        writeln!(text, "{}", tr!("contact {contact}", contact = self.contact))?;
+        writeln!(text, "{}", tr!("timeline-contact-heading", contact = self.contact))?;
         for TimelineEntry { at, what, why_this_agent, why_it_waits } in &self.chapters {
             writeln!(text, "  {at}  {what}")?;
             if let Some(why) = why_this_agent {
-                writeln!(text, "            {}", tr!("this agent because: {why}", why))?;
+                writeln!(text, "            {}", tr!("timeline-agent-reason", why))?;
             }
             if !why_it_waits.is_empty() {
                 let told = |(rule, agents): (&String, &u32)| {
-                    tr!("{agents} {rule}", agents, rule = language::text(rule))
+                    tr!("timeline-excluded-agents", agents, rule = language::text(rule))
                 };
                 let rules = why_it_waits.iter().map(told).collect::<Vec<_>>().join(", ");
-                writeln!(
-                    text,
-                    "            {}",
-                    tr!("waits because of all agents: {rules}", rules)
-                )?;
+                writeln!(text, "            {}", tr!("timeline-wait-reason", rules))?;
             }
         }
         Ok(())
@@ -115,94 +111,90 @@ pub(super) fn by_rule(explanation: &Explanation) -> BTreeMap<String, u32> {
 fn describe(what: &ContactEvent) -> String {
     match what {
         ContactEvent::Enqueued { queue, priority, site, .. } => {
-            tr!(
-                "arrived in {queue} by {site}, priority {priority}",
-                queue,
-                site,
-                priority = priority.get()
-            )
+            tr!("timeline-arrived", queue, site, priority = priority.get())
         }
-        ContactEvent::Queued { queue } => tr!("waits in {queue}", queue),
+        ContactEvent::Queued { queue } => tr!("contact-event-queued", queue),
         ContactEvent::Scheduled { until } => {
-            tr!("will wait from {time}", time = clock_time(*until))
+            tr!("timeline-scheduled", time = clock_time(*until))
         }
-        ContactEvent::StepReached { step } => tr!("reached step {step}", step = step_number(*step)),
+        ContactEvent::StepReached { step } => {
+            tr!("timeline-step-reached", step = step_number(*step))
+        }
         ContactEvent::PlaceChanged { from, to, step } => {
             let gained = seconds(Millis(from.saturating_sub(*to).unsigned_abs()));
             let step = step_number(*step);
-            tr!("moved up by {gained} on reaching step {step}", gained, step)
+            tr!("timeline-head-start", gained, step)
         }
-        ContactEvent::Spilled => tr!("need not stay at its own site any longer").into(),
-        ContactEvent::PreferredGivenUp { agent } => tr!("waits no longer for {agent} alone", agent),
+        ContactEvent::Spilled => tr!("timeline-spilled").into(),
+        ContactEvent::PreferredGivenUp { agent } => tr!("timeline-preferred-expired", agent),
         ContactEvent::Offered { agent, site, token, .. } => {
-            tr!("offered to {agent} in {site} (token {token})", agent, site, token = token.0)
+            tr!("timeline-offered", agent, site, token = token.0)
         }
         ContactEvent::OfferEnded { agent, end, .. } => {
-            tr!("no longer with {agent}: {why}", agent, why = describe_end(*end))
+            tr!("timeline-offer-ended", agent, why = describe_end(*end))
         }
-        ContactEvent::Accepted { agent, .. } => tr!("accepted by {agent}", agent),
+        ContactEvent::Accepted { agent, .. } => tr!("timeline-accepted", agent),
         ContactEvent::Connected { agent, waited, .. } => {
-            tr!("answered by {agent} after {wait}", agent, wait = seconds(*waited))
+            tr!("timeline-answered", agent, wait = seconds(*waited))
         }
-        ContactEvent::Held => tr!("on hold").into(),
-        ContactEvent::Retrieved => tr!("off hold").into(),
-        ContactEvent::WrapUpStarted { agent } => tr!("{agent} wraps up", agent),
+        ContactEvent::Held => tr!("contact-event-held").into(),
+        ContactEvent::Retrieved => tr!("contact-event-retrieved").into(),
+        ContactEvent::WrapUpStarted { agent } => tr!("timeline-wrap-up", agent),
         ContactEvent::Transferred { agent, from, to } => {
-            tr!("passed on by {agent} from {from} to {to}", agent, from, to)
+            tr!("timeline-transferred", agent, from, to)
         }
         ContactEvent::Overflowed { from, to, cause } => {
-            tr!("moved from {from} to {to}: {why}", from, to, why = describe_cause(*cause))
+            tr!("timeline-overflowed", from, to, why = describe_cause(*cause))
         }
-        ContactEvent::BecameCallback { cause: None } => {
-            tr!("will be called back, as the customer asked").into()
-        }
+        ContactEvent::BecameCallback { cause: None } => tr!("timeline-callback-requested").into(),
         ContactEvent::BecameCallback { cause: Some(cause) } => {
-            tr!("will be called back: {why}", why = describe_cause(*cause))
+            tr!("timeline-callback-converted", why = describe_cause(*cause))
         }
-        ContactEvent::Stranded { .. } => tr!("its ingress is gone; it keeps its place").into(),
-        ContactEvent::Resumed => tr!("its ingress is back").into(),
-        ContactEvent::Orphaned { .. } => tr!("its agent or ingress is gone while they talk").into(),
-        ContactEvent::Adopted => tr!("its agent or ingress is back").into(),
+        ContactEvent::Stranded { .. } => tr!("timeline-stranded").into(),
+        ContactEvent::Resumed => tr!("timeline-resumed").into(),
+        ContactEvent::Orphaned { .. } => tr!("timeline-orphaned").into(),
+        ContactEvent::Adopted => tr!("timeline-adopted").into(),
         ContactEvent::ConsultStarted { consult } => {
-            tr!("a colleague is asked (contact {consult})", consult)
+            tr!("timeline-consult-started", consult)
         }
         ContactEvent::DispositionSet { disposition, resolved } => {
-            let resolved = if *resolved { tr!("resolved") } else { tr!("not resolved") };
-            tr!("noted: {disposition}, {resolved}", disposition, resolved)
+            let resolved =
+                if *resolved { tr!("contact-resolved") } else { tr!("contact-not-resolved") };
+            tr!("timeline-disposition-and-resolution", disposition, resolved)
         }
-        ContactEvent::SubjectSet { disposition } => tr!("noted: {disposition}", disposition),
-        ContactEvent::ResolvedSet { resolved: true } => tr!("noted: resolved").into(),
-        ContactEvent::ResolvedSet { resolved: false } => tr!("noted: not resolved").into(),
-        ContactEvent::RecordingSet { reference } => tr!("recorded: {reference}", reference),
-        ContactEvent::NotesSet { .. } => tr!("its agent wrote notes").into(),
-        ContactEvent::CsatReceived { score } => tr!("the customer gave {score} of 100", score),
+        ContactEvent::SubjectSet { disposition } => tr!("timeline-disposition", disposition),
+        ContactEvent::ResolvedSet { resolved: true } => tr!("timeline-marked-resolved").into(),
+        ContactEvent::ResolvedSet { resolved: false } => tr!("timeline-marked-unresolved").into(),
+        ContactEvent::RecordingSet { reference } => tr!("timeline-recording", reference),
+        ContactEvent::NotesSet { .. } => tr!("timeline-notes-added").into(),
+        ContactEvent::CsatReceived { score } => tr!("timeline-csat", score),
         ContactEvent::Closed(record) => {
-            tr!("closed: {how}", how = describe_outcome(record.outcome))
+            tr!("timeline-closed", how = describe_outcome(record.outcome))
         }
         ContactEvent::Ring { agent, phone, .. } => {
-            tr!("the phone {phone} of {agent} rings", phone = phone.name, agent)
+            tr!("timeline-phone-ringing", phone = phone.name, agent)
         }
-        ContactEvent::Overheard { principal, .. } => tr!("{principal} listens in", principal),
+        ContactEvent::Overheard { principal, .. } => tr!("timeline-monitored", principal),
         ContactEvent::ConferenceStarted { consult } => {
-            tr!("the colleague of {consult} joins", consult)
+            tr!("timeline-conference", consult)
         }
-        ContactEvent::Muted { muted: true } => tr!("the agent is muted").into(),
-        ContactEvent::Muted { muted: false } => tr!("the agent is heard again").into(),
-        ContactEvent::RecordingAsked { on: true } => tr!("the agent wants it recorded").into(),
-        ContactEvent::RecordingAsked { on: false } => tr!("the agent pauses the recording").into(),
+        ContactEvent::Muted { muted: true } => tr!("timeline-muted").into(),
+        ContactEvent::Muted { muted: false } => tr!("timeline-unmuted").into(),
+        ContactEvent::RecordingAsked { on: true } => tr!("timeline-recording-requested").into(),
+        ContactEvent::RecordingAsked { on: false } => tr!("timeline-recording-paused").into(),
         ContactEvent::PassedOut { agent, number } => {
-            tr!("{agent} passed it on to {number}", agent, number)
+            tr!("timeline-transferred-external", agent, number)
         }
         ContactEvent::RecordingPlayed { principal, .. } => {
-            tr!("{principal} hears the recording", principal)
+            tr!("timeline-recording-played", principal)
         }
         ContactEvent::ListenerCalled { phone, outcome } => {
             let phone = &phone.name;
             match outcome {
-                ListenerPhone::Rings => tr!("the phone {phone} rings, to listen", phone),
-                ListenerPhone::Busy => tr!("{phone} does not ring: it is in a call", phone),
+                ListenerPhone::Rings => tr!("timeline-listener-ringing", phone),
+                ListenerPhone::Busy => tr!("timeline-listener-busy", phone),
                 ListenerPhone::Unreachable => {
-                    tr!("{phone} does not ring: it is off, or no line leads to it", phone)
+                    tr!("timeline-listener-unreachable", phone)
                 }
             }
         }
@@ -215,77 +207,77 @@ fn step_number(step: u8) -> u32 {
 }
 
 fn seconds(duration: Millis) -> String {
-    tr!("{seconds} s", seconds = decimal((duration.0 as f64 / 1_000.0).to_string()))
+    tr!("unit-decimal-seconds", seconds = decimal((duration.0 as f64 / 1_000.0).to_string()))
 }
 
 fn describe_reason(reason: &OfferReason) -> String {
     let OfferReason { preferred, step, grade, site, strategy, key } = reason;
     let site = match site {
-        SiteChoice::Any => tr!("any site"),
-        SiteChoice::Local => tr!("own site"),
-        SiteChoice::Spilled => tr!("another site after waiting for its own"),
-        SiteChoice::Share => tr!("site furthest behind its share"),
-        SiteChoice::FreeCapacity => tr!("site with the most free agents"),
+        SiteChoice::Any => tr!("timeline-site-any"),
+        SiteChoice::Local => tr!("timeline-site-local"),
+        SiteChoice::Spilled => tr!("timeline-site-spilled"),
+        SiteChoice::Share => tr!("timeline-site-share"),
+        SiteChoice::FreeCapacity => tr!("timeline-site-capacity"),
     };
     let strategy = match strategy {
-        Strategy::LongestIdle => tr!("longest idle, since {key}", key),
+        Strategy::LongestIdle => tr!("timeline-strategy-longest-idle", key),
         Strategy::LeastOccupied => {
             let percent = decimal((*key as f64 / 10_000.0).to_string());
-            tr!("least occupied, {percent} %", percent)
+            tr!("timeline-strategy-least-occupied", percent)
         }
-        Strategy::MostSkilled => tr!("most skilled, levels sum to {key}", key),
-        Strategy::RoundRobin => tr!("round robin, last offer {key}", key),
+        Strategy::MostSkilled => tr!("timeline-strategy-most-skilled", key),
+        Strategy::RoundRobin => tr!("timeline-strategy-round-robin", key),
     };
-    let step = tr!("step {step}", step = step_number(*step));
-    let grade = tr!("grade {grade}", grade = grade.get());
+    let step = tr!("timeline-step", step = step_number(*step));
+    let grade = tr!("timeline-grade", grade = grade.get());
     let all = format!("{step}, {grade}, {site}, {strategy}");
-    if *preferred { format!("{}, {all}", tr!("preferred")) } else { all }
+    if *preferred { format!("{}, {all}", tr!("contact-preferred-agent")) } else { all }
 }
 
 fn describe_end(end: OfferEnd) -> &'static str {
     match end {
-        OfferEnd::Declined => tr!("declined"),
-        OfferEnd::Rona => tr!("rang in vain"),
-        OfferEnd::AgentLost => tr!("the agent is gone"),
-        OfferEnd::BridgeFailed => tr!("the two could not be connected"),
-        OfferEnd::BridgeTimeout => tr!("the two were not connected in time"),
-        OfferEnd::Abandoned => tr!("the customer left"),
-        OfferEnd::IngressLost => tr!("its ingress is gone"),
-        OfferEnd::Withdrawn => tr!("taken back"),
-        OfferEnd::Transferred => tr!("passed on"),
+        OfferEnd::Declined => tr!("offer-end-declined"),
+        OfferEnd::Rona => tr!("offer-end-missed"),
+        OfferEnd::AgentLost => tr!("timeline-end-agent-lost"),
+        OfferEnd::BridgeFailed => tr!("offer-end-bridge-failed"),
+        OfferEnd::BridgeTimeout => tr!("offer-end-bridge-timeout"),
+        OfferEnd::Abandoned => tr!("offer-end-abandoned"),
+        OfferEnd::IngressLost => tr!("timeline-end-ingress-lost"),
+        OfferEnd::Withdrawn => tr!("offer-end-withdrawn"),
+        OfferEnd::Transferred => tr!("timeline-end-transferred"),
     }
 }
 
 fn describe_cause(cause: OverflowCause) -> &'static str {
     match cause {
-        OverflowCause::Closed => tr!("the queue is closed"),
-        OverflowCause::Full => tr!("the queue is full"),
-        OverflowCause::WaitedTooLong => tr!("it waited too long"),
-        OverflowCause::Moved => tr!("a supervisor moved it"),
-        OverflowCause::Deleted => tr!("the queue was deleted"),
-        OverflowCause::Drained => tr!("its site is being drained"),
+        OverflowCause::Closed => tr!("timeline-overflow-closed"),
+        OverflowCause::Full => tr!("timeline-overflow-full"),
+        OverflowCause::WaitedTooLong => tr!("overflow-cause-waited-too-long"),
+        OverflowCause::Moved => tr!("overflow-cause-moved"),
+        OverflowCause::Deleted => tr!("overflow-cause-deleted"),
+        OverflowCause::Drained => tr!("overflow-cause-drained"),
     }
 }
 
 fn describe_outcome(outcome: Outcome) -> &'static str {
     match outcome {
-        Outcome::Handled => tr!("handled"),
-        Outcome::Abandoned => tr!("the customer left before an answer"),
-        Outcome::WaitedTooLong => tr!("turned away after waiting too long"),
-        Outcome::TurnedAwayClosed => tr!("turned away, the queue was closed"),
-        Outcome::TurnedAwayFull => tr!("turned away, the queue was full"),
-        Outcome::Flushed => tr!("turned away when the queue closed"),
-        Outcome::LostIngress => tr!("its ingress did not come back in time"),
-        Outcome::Orphaned => tr!("its agent or ingress was gone for too long"),
-        Outcome::Removed => tr!("a supervisor removed it"),
-        Outcome::ConsultOver => tr!("the contact it was a consultation for ended first"),
-        Outcome::Cut => tr!("a drain cut it"),
-        Outcome::Unreached => tr!("called, and not reached"),
-        Outcome::NoAnswer => tr!("an agent called, and the customer did not answer"),
-        Outcome::Busy => tr!("an agent called, and the customer was busy"),
-        Outcome::WrongNumber => tr!("an agent called a number that is wrong"),
-        Outcome::PassedOut => tr!("passed on to a number outside"),
-        Outcome::Withdrawn => tr!("the customer did not want to be called back any more"),
+        Outcome::Handled => tr!("outcome-handled"),
+        Outcome::Abandoned => tr!("outcome-abandoned-detail"),
+        Outcome::WaitedTooLong => tr!("outcome-waited-too-long-detail"),
+        Outcome::TurnedAwayClosed => tr!("outcome-queue-closed-detail"),
+        Outcome::TurnedAwayFull => tr!("outcome-queue-full-detail"),
+        Outcome::Flushed => tr!("outcome-flushed-detail"),
+        Outcome::LostIngress => tr!("outcome-lost-ingress-detail"),
+        Outcome::Orphaned => tr!("outcome-orphaned-detail"),
+        Outcome::Removed => tr!("outcome-removed-detail"),
+        Outcome::ConsultOver => tr!("outcome-consult-over-detail"),
+        Outcome::Cut => tr!("outcome-cut-detail"),
+        Outcome::Unreached => tr!("outcome-unreached-detail"),
+        Outcome::NoAnswer => tr!("outcome-no-answer-detail"),
+        Outcome::Busy => tr!("outcome-busy-detail"),
+        Outcome::WrongNumber => tr!("outcome-wrong-number-detail"),
+        Outcome::PassedOut => tr!("contact-event-transferred-external"),
+        Outcome::Withdrawn => tr!("outcome-withdrawn-detail"),
     }
 }
 

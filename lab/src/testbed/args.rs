@@ -27,5 +27,5 @@ pub struct TestbedArgs {
 /// Fails if the profile is unknown.
 pub fn profile(text: &str) -> Result<&'static str, String> {
     let known = ["city", "metro", "wan"].into_iter().find(|known| *known == text);
-    known.ok_or_else(|| tr!("write city, metro or wan").into())
+    known.ok_or_else(|| tr!("testbed-network-invalid").into())
 }

@@ -212,7 +212,7 @@ async fn run_on_local<T: Verifiable>(
             // Wait for the nodes to exit, so that the next command has the machine to itself.
             let stopped = blocking(move || cluster.stop()).await?;
             if let (Ok(_), Err(error)) = (&done, &stopped) {
-                progress.say(&tr!("a node had to be killed: {error}", error));
+                progress.say(&tr!("testbed-node-killed", error));
             }
         }
         done
@@ -236,7 +236,7 @@ fn settle<T: Verifiable>(
             }
             if let Err(error) = folder.remove() {
                 let path = folder.path().display();
-                progress.say(&tr!("{path} was left behind: {error}", path, error));
+                progress.say(&tr!("testbed-cleanup-failed", path, error));
             }
             Ok((done, None))
         }
@@ -262,7 +262,7 @@ async fn start(
     };
     let path = folder.path().to_owned();
     let sites = local.nodes.iter().map(SiteId::as_str).collect::<Vec<_>>().join(", ");
-    progress.say(&tr!("starting nodes in {sites}: {path}", sites, path = path.display()));
+    progress.say(&tr!("testbed-starting-nodes", sites, path = path.display()));
     let cluster = blocking(move || {
         let mut cluster = LocalCluster::found(daemon, &path, &local)?;
         cluster.start_all()?;
@@ -297,10 +297,10 @@ pub async fn serving(operator: &Client, all: bool) -> Result<(), Failure> {
             let asked = health.check(HealthCheckRequest::default());
             let last = match timeout(CALL_DEADLINE, asked).await {
                 Ok(Ok(answer)) if answer.get_ref().status() == ServingStatus::Serving => break,
-                Ok(Ok(_)) => tr!("a node does not serve yet").to_owned(),
+                Ok(Ok(_)) => tr!("testbed-node-not-serving").to_owned(),
                 Ok(Err(_)) if !all => break,
                 Ok(Err(status)) => received(status.message()).into_owned(),
-                Err(_) => tr!("a node does not say whether it serves").to_owned(),
+                Err(_) => tr!("testbed-node-no-health").to_owned(),
             };
             if Instant::now() >= until {
                 return Err(failures::bootstrap_timeout(BOOTSTRAP_TIMEOUT, &last));
@@ -331,7 +331,7 @@ async fn founded(
                     });
                     return Ok(first.collect());
                 }
-                tr!("{found} of {expected} nodes are written down", found, expected)
+                tr!("testbed-nodes-registered", found, expected)
             }
             // The operator has no permissions until bootstrap completes.
             Err(ClientError::NotPermitted { message }) if started.is_some() => {
@@ -367,9 +367,9 @@ async fn until_interrupted<T>(
         biased;
         () = stop.asked() => Err(Failure::new(
             ErrorCode::Interrupted,
-            tr!("the work was ended before its time"),
-            tr!("Ctrl-C or SIGTERM"),
-            tr!("run the command again"),
+            tr!("testbed-interrupted"),
+            tr!("demo-interrupted-cause"),
+            tr!("remedy-run-again"),
         )),
         done = work => done,
     }

@@ -1,54 +1,37 @@
-# Reports.
+### Reports.
 
-# What is wrong with the answer of a node: «the answer …».
-
-lacks-a-record = не содержит записи
-has-a-time-zone-that-cannot-be-read-why = содержит часовой пояс, который не удаётся прочитать: { $why }
-has-a-time-beyond-the-year-2999 = содержит время после 2999 года
-
-# Under and in the tables.
-
-all-of-it = всё время
-nothing-happened-in-that-time = за это время ничего не было
-nobody-was-there-in-that-time = за это время никого не было
-no-contact-was-closed = закрытых обращений нет
-nobody-is-to-be-called-back = перезванивать некому
-times-of-zone = время по { $zone }
-in-brackets-the-same-time-days-days-before = { $days ->
+mail-address-invalid = напишите адрес так: noc@example.com
+mail-not-sent = письмо не отправлено
+mail-sendmail-failed-cause = { $program } не справился: { $status }
+mail-sendmail-failed-remedy = посмотрите, что он написал выше, и журнал почтовой системы; затем отправьте ещё раз
+mail-sendmail-missing-cause = не удалось запустить { $program }: { $error }
+mail-sendmail-missing-remedy = установите почтовую систему с этой программой, например msmtp-mta или postfix, или укажите программу через --sendmail
+mail-sent = отправлено: { $recipients }
+mail-subject-invalid = это должна быть одна строка не длиннее 200 байт
+mail-too-large-cause = файлы вместе больше { $megabytes } МБ, а столько мало какая почта принимает
+mail-too-large-remedy = отправьте меньше файлов или отчёты с более длинными интервалами
+report-comparison-note = { $days ->
     [one] в скобках — то же время на { $days } день раньше
     [few] в скобках — то же время на { $days } дня раньше
    *[other] в скобках — то же время на { $days } дней раньше
 }
-calls-calls-to-customers-which-calls-shows = { $calls ->
+report-contacts-deleted = Обращения, закрытые до { $time }, уже удалены.
+report-contacts-suffix-match = НИКОГО не знаем как { $name }: так заканчиваются эти номера.
+report-contacts-truncated = Возможно, есть и более ранние обращения: их покажет большее число в `--last`.
+report-drill-down-hint = обращения, из которых складывается число: `{ $command }`, с его временем в --from и --to
+report-file-extension-invalid = имя файла должно заканчиваться на .csv, .xlsx или .parquet
+report-interval-invalid = напишите week, day или 15m, 30m, 1h …: в сутках должно быть целое число интервалов
+report-outbound-calls-note = { $calls ->
     [one] { $calls } звонок клиенту: его показывает `--calls`
     [few] { $calls } звонка клиентам: их показывает `--calls`
    *[other] { $calls } звонков клиентам: их показывает `--calls`
 }
-contacts-behind-a-number-command-with-its-time-as-from-and-to = обращения, из которых складывается число: `{ $command }`, с его временем в --from и --to
-Contacts-that-were-closed-before-time-are-deleted = Обращения, закрытые до { $time }, уже удалены.
-There-may-be-earlier-contacts-a-larger-last-shows-them = Возможно, есть и более ранние обращения: их покажет большее число в `--last`.
-There-may-be-more-a-day-or-more-digits-narrow-it-down = Возможно, есть ещё: сузьте поиск днём или большим числом цифр.
-NOBODY-is-known-as-name-these-numbers-end-so = НИКОГО не знаем как { $name }: так заканчиваются эти номера.
-
-# Options of `report contacts`, as the console suggests them.
-
-Shows-the-interval-in-which-each-was-closed-such-as-30m-day-or-week = Показать, в какой промежуток закрыто каждое, например 30m, day (день) или week (неделя)
-Only-those-behind-this-column-of-the-other-reports-such-as-answered-in-target-or-abandoned-from-and-to-are-then-the-time-of-the-report = Только те, из которых складывается этот столбец других отчётов, например answered, in-target или abandoned. Тогда --from и --to — время отчёта
-For-columns-of-repeats-within-this-number-of-days-after-an-answer-default-7 = Для столбцов --repeats: в течение скольких дней после ответа [по умолчанию 7]
-
-# Files.
-
-file-rows-rows = { $file }: строк — { $rows }
-file-could-not-be-written = не удалось записать { $file }
-look-at-the-place-or-take-another-one-a-sheet-of-XLSX-has-1-048-576-rows-at-most-CSV-any-number = проверьте место или выберите другое; в листе XLSX не больше 1 048 576 строк, в CSV — сколько угодно
-
-# Mail.
-
-sent-to-recipients = отправлено: { $recipients }
-the-mail-was-not-sent = письмо не отправлено
-the-files-have-more-than-megabytes-MB-which-few-mail-systems-take = файлы вместе больше { $megabytes } МБ, а столько мало какая почта принимает
-send-fewer-files-or-reports-with-longer-intervals = отправьте меньше файлов или отчёты с более длинными интервалами
-program-cannot-be-run-error = не удалось запустить { $program }: { $error }
-install-a-mail-system-that-has-it-such-as-msmtp-mta-or-postfix-or-name-it-with-sendmail = установите почтовую систему с этой программой, например msmtp-mta или postfix, или укажите программу через --sendmail
-program-failed-status = { $program } не справился: { $status }
-see-what-it-wrote-above-and-the-log-of-the-mail-system-then-send-it-again = посмотрите, что он написал выше, и журнал почтовой системы; затем отправьте ещё раз
+report-row-total = всё время
+report-rows-written = { $file }: строк — { $rows }
+report-time-invalid = напишите длительность (7d), день (2026-12-20) или время (2026-12-20T08:00)
+report-time-zone = время по { $zone }
+report-write-failed = не удалось записать { $file }
+report-write-failed-remedy = проверьте место или выберите другое; в листе XLSX не больше 1 048 576 строк, в CSV — сколько угодно
+response-lacks-record = не содержит записи
+response-time-out-of-range = содержит время после 2999 года
+response-time-zone-invalid = содержит часовой пояс, который не удаётся прочитать: { $why }

@@ -86,28 +86,25 @@ impl Explain for BackupError {
             Self::Recovery(error) => error.explain(),
             Self::File { path, error } => Explanation::new(
                 "E-BACKUP-FILE",
-                tr!("{file} cannot be used", file = path.display()),
+                tr!("file-unusable", file = path.display()),
                 error.to_string(),
                 "check the path, its owner and the room on the disk",
             ),
             Self::Bad { path, what } => Explanation::new(
                 "E-BACKUP-DAMAGED",
-                tr!("{file} is not restored", file = path.display()),
+                tr!("restore-bad-backup", file = path.display()),
                 what.clone(),
                 "take another copy of the backup, or an older backup; nothing was made",
             ),
             Self::List { path, what } => Explanation::new(
                 "E-ERASED-LIST",
-                tr!(
-                    "{file} is no list of erased customers; nothing was made",
-                    file = path.display()
-                ),
+                tr!("restore-bad-erasure-list", file = path.display()),
                 what.clone(),
                 "name the file that `quorumcall customer erased` wrote last",
             ),
             Self::NotEmpty { path } => Explanation::new(
                 "E-BACKUP-NOT-EMPTY",
-                tr!("nothing is restored into {file}", file = path.display()),
+                tr!("restore-not-empty", file = path.display()),
                 "there is something in it, perhaps a node's only disk",
                 "name a folder that is empty or not there",
             ),

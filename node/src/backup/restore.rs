@@ -300,7 +300,7 @@ fn operator(centre: &Centre, named: Option<PrincipalId>) -> Result<PrincipalId, 
     match named {
         Some(named) if is_admin(&named) => Ok(named),
         Some(named) => {
-            let what = tr!("{named} does not have the role admin in this cluster", named);
+            let what = tr!("restore-not-an-admin", named);
             Err(BackupError::Admin { what })
         }
         None => centre.admins().next().cloned().ok_or_else(|| BackupError::Admin {
@@ -414,7 +414,7 @@ fn write_records(source: &BackupSource<'_>, disk: &RealDisk, to: u64) -> Result<
     }
     if let Some(hole) = looked.missing.first() {
         let (from, to) = (hole.start(), hole.end());
-        let what = tr!("the records of entries {from} to {to} are not in it", from, to);
+        let what = tr!("restore-records-missing", from, to);
         return Err(BackupError::bad(path, what));
     }
     let reach = looked.segments.last().map(|segment| segment.to);

@@ -112,14 +112,14 @@ impl Explain for ConfigError {
             Self::File { path, error } if error.kind() == std::io::ErrorKind::InvalidData => {
                 Explanation::new(
                     "E-CONFIG-FILE",
-                    tr!("{file} cannot be read", file = path.display()),
+                    tr!("file-read-failed", file = path.display()),
                     error.to_string(),
                     "save it as UTF-8",
                 )
             }
             Self::File { path, error } => Explanation::new(
                 "E-CONFIG-FILE",
-                tr!("{file} cannot be read", file = path.display()),
+                tr!("file-read-failed", file = path.display()),
                 error.to_string(),
                 "check the path and who owns the file; `quorumcall-node init`, `join` and `found` make a node's \
                  folder",
@@ -127,8 +127,8 @@ impl Explain for ConfigError {
             Self::Syntax { path, line, what: why } => {
                 let file = path.display();
                 let what = match line {
-                    Some(line) => tr!("{file}, line {line} is not understood", file, line),
-                    None => tr!("{file} is not understood", file),
+                    Some(line) => tr!("config-parse-error-line", file, line),
+                    None => tr!("config-parse-error", file),
                 };
                 let remedy = "correct the line; docs/node-toml.md lists the keys";
                 Explanation::new("E-CONFIG-SYNTAX", what, why.clone(), remedy)
@@ -136,8 +136,8 @@ impl Explain for ConfigError {
             Self::Value { path, line, key, what: why, remedy } => {
                 let file = path.display();
                 let what = match line {
-                    Some(line) => tr!("{file}, line {line}: `{key}` is refused", file, line, key),
-                    None => tr!("{file}: `{key}` is refused", file, key),
+                    Some(line) => tr!("config-invalid-value-line", file, line, key),
+                    None => tr!("config-invalid-value", file, key),
                 };
                 Explanation::new("E-CONFIG-VALUE", what, why.clone(), remedy.clone())
             }

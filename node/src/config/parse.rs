@@ -200,8 +200,8 @@ impl Source<'_> {
         Err(self.refuse(
             Some(value.span()),
             key,
-            tr!("it is from {least} to {most}, not {number}", least, most, number),
-            tr!("choose one of these, or leave the key out for {default}", default),
+            tr!("node-config-range-cause", least, most, number),
+            tr!("node-config-range-remedy", default),
         ))
     }
 }

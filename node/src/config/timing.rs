@@ -95,27 +95,24 @@ impl Profile {
 pub enum TimingError {
     /// The heartbeat is too short for the round trip.
     #[error("{}", tr!(
-        "a heartbeat of {heartbeat} ms is less than {times} round trips of {rtt} ms: its \
-         answers would come too late, and the leader would refuse to write",
+        "timing-heartbeat-too-short",
         heartbeat = heartbeat_ms, times = HEARTBEAT_PER_RTT_MIN, rtt = rtt_ms
     ))]
     Heartbeat { heartbeat_ms: u64, rtt_ms: u64 },
     /// The election timeout is too short for the heartbeat.
     #[error("{}", tr!(
-        "{shortest} ms are less than {times} heartbeats of {heartbeat} ms: one late heartbeat \
-         would cost the leader its office",
+        "timing-election-too-short",
         shortest = shortest_ms, times = ELECTION_PER_HEARTBEAT_MIN, heartbeat = heartbeat_ms
     ))]
     Election { shortest_ms: u64, heartbeat_ms: u64 },
     /// The range of election timeouts is too narrow.
     #[error("{}", tr!(
-        "{shortest} to {longest} ms leave no room for chance: nodes would ask for votes at \
-         once, and nobody would win",
+        "timing-election-range-narrow",
         shortest = shortest_ms, longest = longest_ms
     ))]
     Range { shortest_ms: u64, longest_ms: u64 },
     /// A value is zero or too large.
-    #[error("{}", tr!("times are from 1 ms to {max} ms", max = ELECTION_MS_MAX))]
+    #[error("{}", tr!("timing-out-of-bounds", max = ELECTION_MS_MAX))]
     Bounds,
 }
 
@@ -133,15 +130,15 @@ impl TimingError {
         match self {
             Self::Heartbeat { rtt_ms, .. } => {
                 let ms = rtt_ms * HEARTBEAT_PER_RTT_MIN;
-                tr!("set it to {ms} or more, or use a profile", ms)
+                tr!("timing-heartbeat-too-short-remedy", ms)
             }
             Self::Election { heartbeat_ms, .. } => {
                 let ms = heartbeat_ms * ELECTION_PER_HEARTBEAT_MIN;
-                tr!("begin at {ms} or more, or use a profile", ms)
+                tr!("timing-election-too-short-remedy", ms)
             }
             Self::Range { shortest_ms, .. } => {
                 let ms = shortest_ms + shortest_ms.div_ceil(2);
-                tr!("end at {ms} or more, or use a profile", ms)
+                tr!("timing-election-range-narrow-remedy", ms)
             }
             Self::Bounds => "use a profile: city, metro or wan".to_owned(),
         }

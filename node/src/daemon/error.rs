@@ -57,15 +57,12 @@ impl Explain for DaemonError {
             Self::Alone { folder } => Explanation::new(
                 "E-NO-MEMBERS",
                 "the node knows no cluster to be a member of",
-                tr!(
-                    "the log in {file} has nothing yet, and there is no founding.toml to begin with",
-                    file = folder
-                ),
+                tr!("node-no-members-cause", file = folder),
                 "put founding.toml back as `quorumcall-node found` wrote it, if this cluster has \
                  never run; otherwise let the node join anew with an empty data folder",
             ),
             Self::Metrics { listen, error } => {
-                let what = tr!("metrics cannot be served on {listen}", listen);
+                let what = tr!("node-metrics-bind-failed", listen);
                 match error.kind() {
                     io::ErrorKind::AddrInUse => Explanation::new(
                         "E-METRICS-IN-USE",

@@ -31,13 +31,13 @@ impl Explain for BootstrapError {
             Self::Identity(error) => error.explain(),
             Self::NotEmpty { path } => Explanation::new(
                 "E-FOUND-NOT-EMPTY",
-                tr!("nothing is founded in {file}", file = path.display()),
+                tr!("bootstrap-directory-unusable", file = path.display()),
                 "there is something in it, perhaps the only key of another cluster",
                 "name a folder that is empty or not there",
             ),
             Self::Folder { path, error } => Explanation::new(
                 "E-FOUND-FOLDER",
-                tr!("{file} cannot be used", file = path.display()),
+                tr!("file-unusable", file = path.display()),
                 error.to_string(),
                 "name a folder that this user may make",
             ),

@@ -84,11 +84,7 @@ impl Plan {
             return Err(source.refuse(
                 Some(written.nodes.span()),
                 "nodes",
-                tr!(
-                    "a cluster is founded with 1 to {max} nodes, not {number}",
-                    max = VOTERS_MAX,
-                    number = count
-                ),
+                tr!("bootstrap-node-count", max = VOTERS_MAX, number = count),
                 "found it with three or five; others can join later",
             ));
         }
@@ -102,7 +98,7 @@ impl Plan {
                 return Err(source.refuse(
                     Some(node.address.span()),
                     "address",
-                    tr!("{address} is the address of another node", address),
+                    tr!("bootstrap-duplicate-address", address),
                     "give each node an address of its own",
                 ));
             }
@@ -126,23 +122,10 @@ impl Plan {
         let mut warnings: Vec<_> = sites
             .iter()
             .filter(|(_, here)| (total - **here) * 2 <= total)
-            .map(|(site, here)| {
-                tr!(
-                    "without {site}, which has {here} of {total} nodes, nobody can decide: \
-                     the cluster stands still until {site} is back",
-                    site,
-                    here,
-                    total
-                )
-            })
+            .map(|(site, here)| tr!("bootstrap-warning-critical-site", site, here, total))
             .collect();
         if total.is_multiple_of(2) {
-            warnings.push(tr!(
-                "{total} nodes survive the loss of no more nodes than {fewer} would; a witness \
-                 elsewhere makes them odd",
-                total,
-                fewer = total - 1
-            ));
+            warnings.push(tr!("bootstrap-warning-even-count", total, fewer = total - 1));
         }
         warnings
     }
@@ -174,7 +157,7 @@ impl Source<'_> {
             )
         })?;
         if node_of(&admin).is_some() {
-            return Err(refuse(tr!("{admin} is the name of a node", admin), "use a person's name"));
+            return Err(refuse(tr!("bootstrap-admin-reserved-name", admin), "use a person's name"));
         }
         Ok(admin)
     }

@@ -127,10 +127,7 @@ impl BootstrapConfig {
                 return Err(source.refuse(
                     Some(member.node.span()),
                     "node",
-                    tr!(
-                        "founders are numbered from 1 without gaps; this is {number}",
-                        number = expected
-                    ),
+                    tr!("bootstrap-record-numbering", number = expected),
                     REMEDY,
                 ));
             }

@@ -63,9 +63,9 @@ impl Explain for IdentityError {
             Self::File { path, tried, error } => {
                 let file = path.display();
                 let what = match *tried {
-                    "read" => tr!("{file} cannot be read", file),
-                    "removed" => tr!("{file} cannot be removed", file),
-                    _ => tr!("{file} cannot be written", file),
+                    "read" => tr!("file-read-failed", file),
+                    "removed" => tr!("identity-file-remove-failed", file),
+                    _ => tr!("file-write-failed", file),
                 };
                 Explanation::new(
                     "E-IDENTITY-FILE",
@@ -76,19 +76,13 @@ impl Explain for IdentityError {
             }
             Self::Exposed { path, mode } => Explanation::new(
                 "E-IDENTITY-EXPOSED",
-                tr!("{file} is not read", file = path.display()),
-                tr!(
-                    "its permissions are {mode}, so others could have its key",
-                    mode = format!("{mode:o}")
-                ),
-                tr!(
-                    "chmod 600 {file}; if others use this machine, issue a new identity",
-                    file = path.display()
-                ),
+                tr!("identity-file-exposed", file = path.display()),
+                tr!("identity-file-exposed-cause", mode = format!("{mode:o}")),
+                tr!("identity-file-exposed-remedy", file = path.display()),
             ),
             Self::Malformed { path, what } => Explanation::new(
                 "E-IDENTITY-MALFORMED",
-                tr!("{file} is not an identity", file = path.display()),
+                tr!("identity-file-malformed", file = path.display()),
                 *what,
                 "restore the file from where it was made, or issue a new identity",
             ),
@@ -107,32 +101,30 @@ impl Explain for IdentityError {
             Self::OtherCluster { ours, theirs } => Explanation::new(
                 "E-OTHER-CLUSTER",
                 "a certificate is of another cluster",
-                tr!("it names cluster {theirs}, and this is {ours}", theirs, ours),
+                tr!("certificate-other-cluster-cause", theirs, ours),
                 "use the identity that was issued by this cluster; look for mixed-up folders",
             ),
             Self::NotSigned { principal } => Explanation::new(
                 "E-CERTIFICATE-FOREIGN",
-                tr!("the certificate of {principal} is not of the authority beside it", principal),
+                tr!("certificate-wrong-issuer", principal),
                 "the signature or its purpose does not fit",
                 "restore the file from where it was made, or issue a new identity",
             ),
             Self::OutOfDate { principal, limit, now, over } => {
                 let (what, kind) = match *over {
-                    true => (tr!("the certificate of {principal} has expired", principal), "until"),
-                    false => {
-                        (tr!("the certificate of {principal} is not valid yet", principal), "from")
-                    }
+                    true => (tr!("certificate-has-expired", principal), "until"),
+                    false => (tr!("certificate-not-yet-valid", principal), "from"),
                 };
                 Explanation::new(
                     "E-CERTIFICATE-DATE",
                     what,
-                    tr!("it is valid {kind} {limit}, and the clock says {now}", kind, limit, now),
+                    tr!("certificate-validity-cause", kind, limit, now),
                     "correct the clock if it is wrong, else issue a new identity",
                 )
             }
             Self::ReservedName { principal } => Explanation::new(
                 "E-NAME-RESERVED",
-                tr!("no identity is issued to {principal}", principal),
+                tr!("identity-reserved-name", principal),
                 "node-NUMBER is the name of a node",
                 "choose another name",
             ),

@@ -74,29 +74,21 @@ impl Explain for JoinError {
             Self::OtherCluster { address, theirs } => Explanation::new(
                 "E-JOIN-OTHER-CLUSTER",
                 what,
-                tr!(
-                    "{address} belongs to cluster {theirs}, for which the token is not",
-                    address,
-                    theirs
-                ),
+                tr!("join-wrong-cluster-cause", address, theirs),
                 "use a token of the cluster that is meant; if it is this one, its address has been \
                  given to another",
             ),
             Self::OtherAuthority { address } => Explanation::new(
                 "E-JOIN-AUTHORITY",
                 what,
-                tr!("{address} answers with another authority than the token names", address),
+                tr!("join-other-ca-cause", address),
                 "do not join: somebody stands between, or the cluster got a new authority after \
                  the token was made; find out which, then make a new token",
             ),
             Self::Refused { code, message } => Explanation::new(
                 "E-JOIN-REFUSED",
                 what,
-                tr!(
-                    "the cluster says {code}: {what}",
-                    code,
-                    what = refusal(code, message, &BTreeMap::new())
-                ),
+                tr!("join-rejected-cause", code, what = refusal(code, message, &BTreeMap::new())),
                 match code.as_str() {
                     "address-taken" => {
                         "if this machine replaces that node, join with a token from `quorumcall \
@@ -111,21 +103,14 @@ impl Explain for JoinError {
             Self::NoAnswer { said } => Explanation::new(
                 "E-JOIN-NO-ANSWER",
                 what,
-                tr!(
-                    "nobody who could say answered in time: {why}",
-                    why = received(&said.join("; "))
-                ),
+                tr!("join-timed-out-cause", why = received(&said.join("; "))),
                 "check that this machine can reach one of these addresses and that the cluster has \
                  a leader, then run the same command again: it goes on where it was",
             ),
             Self::Unreachable { address, said } => Explanation::new(
                 "E-JOIN-UNREACHABLE",
                 what,
-                tr!(
-                    "others cannot reach {address}: {why}",
-                    address,
-                    why = received(&said.join("; "))
-                ),
+                tr!("join-unreachable-cause", address, why = received(&said.join("; "))),
                 "say where they can with --address, and open that port in every firewall and NAT on \
                  the way; the token stays good",
             ),
@@ -137,13 +122,13 @@ impl Explain for JoinError {
             ),
             Self::Folder { path, what: why, remedy } => Explanation::new(
                 "E-JOIN-FOLDER",
-                tr!("this node does not join with {file}", file = path.display()),
+                tr!("join-directory-rejected", file = path.display()),
                 *why,
                 *remedy,
             ),
             Self::File { path, error } => Explanation::new(
                 "E-JOIN-FILE",
-                tr!("this node does not join: {file} cannot be used", file = path.display()),
+                tr!("join-directory-unusable", file = path.display()),
                 error.to_string(),
                 "name a folder that this user may make or write to, with room on its disk; then run \
                  the same command again",

@@ -40,14 +40,14 @@ fn try_check(arguments: &CheckArguments) -> Result<Report, Failure> {
 
 /// Formats a log position in the user's language.
 pub(super) fn place(place: Option<LogPosition>) -> String {
-    place.map_or(tr!("nothing").to_owned(), |place| place.to_string())
+    place.map_or(tr!("value-nothing").to_owned(), |place| place.to_string())
 }
 
 /// Formats a timestamp as human-readable UTC, to the second.
 pub(super) fn moment(ms: u64) -> String {
     let seconds = i64::try_from(ms / 1_000).ok();
     let at = seconds.and_then(|seconds| time::OffsetDateTime::from_unix_timestamp(seconds).ok());
-    let Some(at) = at else { return tr!("{ms} ms after 1970", ms) };
+    let Some(at) = at else { return tr!("check-time-since-epoch", ms) };
     let (hour, minute, second) = at.to_hms();
     let day = date(at.year(), u8::from(at.month()), at.day());
     format!("{day} {hour:02}:{minute:02}:{second:02} UTC")
@@ -55,7 +55,7 @@ pub(super) fn moment(ms: u64) -> String {
 
 fn ranges(ranges: &[Range]) -> String {
     let words: Vec<_> =
-        ranges.iter().map(|Range { from, to }| tr!("{from} to {to}", from, to)).collect();
+        ranges.iter().map(|Range { from, to }| tr!("check-entry-range", from, to)).collect();
     words.join(", ")
 }
 
@@ -66,58 +66,56 @@ fn facts(report: &Report) -> Vec<(&'static str, String)> {
     fact("folder", report.folder.clone());
     if let (Some(node), Some(site), Some(cluster)) = (report.node, &report.site, &report.cluster) {
         let name = report.name.as_deref().unwrap_or_default();
-        fact(
-            "node",
-            tr!("{node} at {site}, of cluster {cluster} {name}", node, site, cluster, name),
-        );
+        fact("node", tr!("check-node-summary", node, site, cluster, name));
     }
     if let Some(VoteReport { term, node, committed }) = report.vote {
         fact(
             "vote",
             match committed {
-                true => tr!("term {term}: node {node}, elected", term, node),
-                false => tr!("term {term}: node {node}, a candidate", term, node),
+                true => tr!("check-vote-elected", term, node),
+                false => tr!("check-vote-candidate", term, node),
             },
         );
     }
     if let Some(log) = report.log {
         let last = place(log.last);
         let mut entries = match log.first {
-            Some(first) => tr!("from entry {first} to {last}", first, last),
-            None => tr!("empty to {last}", last),
+            Some(first) => tr!("check-log-range", first, last),
+            None => tr!("check-log-empty", last),
         };
         if log.torn {
-            entries += tr!("; an incomplete last record does not count");
+            entries += tr!("check-log-torn");
         }
         fact("log", entries);
-        fact("committed", tr!("at least to {place}", place = place(report.committed())));
+        fact("committed", tr!("check-committed-position", place = place(report.committed())));
     }
-    fact("snapshot", tr!("to {place}", place = place(report.snapshot)));
+    fact("snapshot", tr!("check-snapshot-position", place = place(report.snapshot)));
     if let (Some(applied), Some(hash)) = (report.applied, &report.state_hash) {
         let time = report.log_time_ms.map(moment).unwrap_or_default();
-        fact("state", tr!("{hash} at entry {applied}, log time {time}", hash, applied, time));
+        fact("state", tr!("check-state-summary", hash, applied, time));
     }
     for MemberReport { node, site, address, voter } in &report.members {
-        let part = if *voter { tr!("voter") } else { tr!("learner") };
-        fact("member", tr!("node {node} at {site}, {part}, {address}", node, site, part, address));
+        let part = if *voter { tr!("node-role-voter") } else { tr!("node-role-learner") };
+        fact("member", tr!("check-member-summary", node, site, part, address));
     }
     if let Some(records) = &report.records {
-        let covers = records.covers.map_or(tr!("nothing").to_owned(), |range| ranges(&[range]));
+        let covers =
+            records.covers.map_or(tr!("value-nothing").to_owned(), |range| ranges(&[range]));
         let (count, segments) = (records.records, records.segments);
-        let mut found =
-            tr!("{count} in {segments} files, of entries {covers}", count, segments, covers);
+        let mut found = tr!("check-records-summary", count, segments, covers);
         if !records.missing.is_empty() {
-            found += &tr!("; missing {ranges}", ranges = ranges(&records.missing));
+            found += &tr!("check-records-missing", ranges = ranges(&records.missing));
         }
         if !records.indexed {
-            found += tr!("; not indexed, the next start does it");
+            found += tr!("check-records-unindexed");
         }
         fact("records", found);
     }
     for epoch in &report.islands {
-        fact("island", tr!("{epoch}, with calls that may not be merged yet: keep it", epoch));
+        fact("island", tr!("check-island-unmerged", epoch));
     }
-    let key = if report.authority { tr!("kept here") } else { tr!("not kept here") };
+    let key =
+        if report.authority { tr!("check-ca-key-present") } else { tr!("check-ca-key-absent") };
     fact("authority", key.to_owned());
     facts
 }
@@ -131,14 +129,14 @@ fn text(report: &Report) -> String {
         text.push_str(&format!("{name:<width$}{value}\n"));
     }
     if report.is_well() {
-        text.push_str(&format!("\n{}\n", tr!("all is well")));
+        text.push_str(&format!("\n{}\n", tr!("check-no-problems")));
     }
     for finding in &report.findings {
         let (part, code) = (language::text(&finding.part), &finding.code);
         let (why, remedy) = (quoted(&finding.why), received(&finding.remedy));
         text.push_str(&format!(
             "\n{part}: {why} ({code})\n  {}\n",
-            tr!("do: {what}", what = remedy)
+            tr!("check-finding-remedy", what = remedy)
         ));
     }
     text

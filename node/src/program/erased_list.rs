@@ -21,8 +21,7 @@ pub(super) fn read(path: &Path) -> Result<ErasedList, BackupError> {
 /// Prompts for the path of the list. Returns `None` if the command is not interactive or the user
 /// has no list.
 pub(super) fn ask() -> Result<Option<PathBuf>, BackupError> {
-    let question =
-        tr!("List of erased customers (a file, none if nobody was erased, Enter without a list):");
+    let question = tr!("restore-erased-list-prompt");
     let answer = ask_typist(question);
     let answer = answer.map_err(|error| BackupError::File { path: "-".into(), error })?;
     Ok(erased::named(&answer))

@@ -44,9 +44,9 @@ impl Failure {
     /// Returns the explanation in the user's language.
     pub(super) fn text(&self) -> String {
         let Explanation { code, what, why, remedy } = &self.explanation;
-        let what = tr!("error {code}: {what}", code, what = received(what));
-        let why = tr!("why: {why}", why = quoted(why));
-        let remedy = tr!("do:  {remedy}", remedy = received(remedy));
+        let what = tr!("error-heading", code, what = received(what));
+        let why = tr!("error-cause-line", why = quoted(why));
+        let remedy = tr!("error-remedy-line", remedy = received(remedy));
         adapt_to_invocation(&format!("{what}\n  {why}\n  {remedy}"))
     }
 
@@ -98,7 +98,7 @@ impl Failure {
                 ("E-LISTEN", "check `listen` in node.toml, and that its host name can be resolved")
             }
         };
-        let what = tr!("the node cannot listen on {address}", address);
+        let what = tr!("node-listen-failed", address);
         Explanation::new(code, what, error.to_string(), remedy).into()
     }
 

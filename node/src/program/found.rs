@@ -1,4 +1,4 @@
-//! `quorumcall node found`.
+//! `quorumcall node bootstrap`.
 
 use std::process::ExitCode;
 
@@ -26,15 +26,14 @@ fn try_bootstrap(arguments: &FoundArguments) -> Result<(), Failure> {
     let founded = NewCluster::from_plan(&plan, validity, &mut rand::rng())?;
     founded.write(&arguments.out)?;
     for warning in plan.warnings() {
-        eprintln!("{}", tr!("warning: {what}", what = warning));
+        eprintln!("{}", tr!("node-warning-line", what = warning));
     }
     let out = arguments.out.display();
     let (name, id) = (plan.cluster.as_str(), founded.founding.cluster);
-    say(&tr!("cluster {name} ({id}) is founded in {out}", name, id, out));
+    say(&tr!("bootstrap-cluster-created", name, id, out));
     for member in &founded.founding.members {
         detail(&tr!(
-            "{out}/node-{number} goes to {address} at {site}; start it there: quorumcall-node run \
-             --data DIR",
+            "bootstrap-node-directory",
             out,
             number = member.node.0,
             address = member.address,
@@ -42,12 +41,9 @@ fn try_bootstrap(arguments: &FoundArguments) -> Result<(), Failure> {
         ));
     }
     let (file, admin) = (format!("{out}/{OPERATOR_FILE}"), &plan.admin);
-    detail(&tr!("{file} is {admin}'s", file, admin));
+    detail(&tr!("bootstrap-admin-identity", file, admin));
     let file = format!("{out}/ca.pem");
-    detail(&tr!(
-        "{file} signs for the cluster: keep it where nobody else can read it; with it",
-        file
-    ));
+    detail(&tr!("bootstrap-ca-key-notice", file));
     command(&format!("quorumcall-node issue --authority {out}/ca.pem --principal NAME --out FILE"));
     Ok(())
 }

@@ -32,14 +32,7 @@ pub fn without_huge_pages() {
         }
         Err(error) => error,
     };
-    eprintln!(
-        "{}",
-        tr!(
-            "warning: huge pages stay on ({error}); set {setting}=0 to start without",
-            error,
-            setting = THP_ENV_VAR
-        )
-    );
+    eprintln!("{}", tr!("node-huge-pages-warning", error, setting = THP_ENV_VAR));
 }
 
 /// Does nothing: other systems have no transparent huge pages.

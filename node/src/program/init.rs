@@ -29,7 +29,7 @@ pub(super) fn address(listen: &str, address: Option<&String>) -> Result<String, 
         Some(address) => Ok(address.clone()),
         None if is_unspecified(listen) => Err(Explanation::new(
             "E-ADDRESS-UNSPECIFIED",
-            tr!("nobody could find a node at {listen}", listen),
+            tr!("init-address-wildcard", listen),
             "that is any address of this machine, and other machines need one of them",
             "say where others find it: --address HOST:PORT",
         )
@@ -59,25 +59,14 @@ fn try_init(arguments: &InitArguments) -> Result<(), Failure> {
     founded.write_alone(data)?;
     let data = data.display();
     let (name, id) = (cluster.as_str(), founded.founding.cluster);
-    say(&tr!("cluster {name} ({id}) is founded", name, id));
-    detail(&tr!(
-        "its first node is node 1 at {site}; start it: quorumcall-node run --data {data}",
-        site,
-        data
-    ));
+    say(&tr!("init-cluster-created", name, id));
+    detail(&tr!("init-first-node", site, data));
     let file = format!("{data}/{OPERATOR_FILE}");
-    detail(&tr!("{file} is {admin}'s: quorumcall --identity {file} …", file, admin));
+    detail(&tr!("init-admin-identity", file, admin));
     if let Some(address) = is_for_itself {
-        detail(&tr!(
-            "{address} is known to this machine alone: before another one joins, run `quorumcall \
-             node address 1 HOST:PORT`",
-            address
-        ));
+        detail(&tr!("init-loopback-notice", address));
     }
-    detail(tr!(
-        "for the next city, print a token: quorumcall cluster join-token --site CITY --role voter; \
-         on its machine run"
-    ));
+    detail(tr!("init-next-site"));
     command("quorumcall-node join --token TOKEN --listen HOST:PORT --data DIR");
     Ok(())
 }

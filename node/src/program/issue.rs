@@ -59,21 +59,11 @@ pub(super) fn try_issue(arguments: &IssueArguments) -> Result<(), Failure> {
         return Ok(());
     }
     let (file, whose, cluster) = (out.display(), identity.principal(), authority.cluster());
-    say(&tr!("{file} is {whose}'s, of cluster {cluster}", file, whose, cluster));
+    say(&tr!("issue-identity-written", file, whose, cluster));
     detail(&match node {
-        None => tr!(
-            "what {whose} may do is said in the cluster: its roles, or its entry on the roster",
-            whose
-        ),
-        Some(_) if *p256 => tr!(
-            "it goes into the folder of {whose} as node-p256.identity, which is read when the node \
-             starts",
-            whose
-        ),
-        Some(_) => tr!(
-            "it replaces node.identity in the folder of {whose}, which must not run meanwhile",
-            whose
-        ),
+        None => tr!("issue-permissions-notice", whose),
+        Some(_) if *p256 => tr!("issue-p256-install", whose),
+        Some(_) => tr!("issue-node-install", whose),
     });
     Ok(())
 }

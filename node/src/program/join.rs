@@ -72,20 +72,14 @@ fn try_join(arguments: &JoinArguments) -> Result<(), Failure> {
         let is_repeat = pending.is_none();
         if let Some(pending) = pending {
             let addresses = token.addresses.join(", ");
-            say(&tr!("asks {addresses} for a place at {site}", addresses, site = token.site));
+            say(&tr!("join-requesting", addresses, site = token.site));
             if token.addresses.iter().all(|address| is_loopback(address)) {
-                detail(tr!(
-                    "that is this machine itself; if the cluster is on another one, run `quorumcall \
-                     node address 1 HOST:PORT` there, and make a new token"
-                ));
+                detail(tr!("join-loopback-notice"));
             }
             let joined = pin!(join_cluster(&token, pending, &bound, &address));
             match select(&mut stop, joined).await {
                 Either::Left((why, _)) => {
-                    say(&tr!(
-                        "stopped by {why}; the same command continues where this one stopped",
-                        why = fixed(why)
-                    ));
+                    say(&tr!("join-interrupted", why = fixed(why)));
                     return Ok(());
                 }
                 Either::Right((joined, _)) => joined?,
@@ -104,15 +98,12 @@ fn try_join(arguments: &JoinArguments) -> Result<(), Failure> {
             check_repeat(arguments, &token, &bound, &setup.config)?;
         }
         let (node, site, cluster) = (setup.config.node.0, &setup.config.site, token.cluster);
-        say(&tr!("node {node} at {site} is a member of {cluster}", node, site, cluster));
+        say(&tr!("join-succeeded", node, site, cluster));
         if is_repeat {
-            detail(tr!("it had already joined, so the token was not used this time"));
+            detail(tr!("join-already-member"));
         }
         if *no_run {
-            detail(&tr!(
-                "it waits to be started: quorumcall-node run --data {data}",
-                data = data.display()
-            ));
+            detail(&tr!("join-start-hint", data = data.display()));
             return Ok(());
         }
         serve(setup, acceptor, stop, progress::follow).await
@@ -137,30 +128,22 @@ fn check_repeat(
     };
     let (why, remedy) = if token.site != config.site {
         let (site, other) = (&config.site, &token.site);
-        (
-            tr!("it belongs to site {site}, but the token is for {other}", site, other),
-            tr!("a node cannot change its site: join with an empty directory").to_owned(),
-        )
+        (tr!("join-site-mismatch-cause", site, other), tr!("join-site-mismatch-remedy").to_owned())
     } else if address != config.address {
         (
-            tr!("its address is {old}, not {address}", old = config.address, address),
-            tr!(
-                "keep the old address, or move the node: run `quorumcall node address {node} \
-                 {address}`, and update `address` and `listen` in node.toml",
-                node,
-                address
-            ),
+            tr!("join-address-mismatch-cause", old = config.address, address),
+            tr!("join-address-mismatch-remedy", node, address),
         )
     } else if is_listen_new && arguments.no_run {
         // Without `--no-run`, this process listens where the argument says.
         (
-            tr!("it listens on {old}, not {address}", old = config.listen, address = bound),
-            tr!("keep the old value of --listen, or update `listen` in node.toml").to_owned(),
+            tr!("join-listen-mismatch-cause", old = config.listen, address = bound),
+            tr!("join-listen-mismatch-remedy").to_owned(),
         )
     } else {
         return Ok(());
     };
-    let what = tr!("{data} already holds node {node}", data = arguments.data.display(), node);
+    let what = tr!("join-directory-in-use", data = arguments.data.display(), node);
     Err(Explanation::new("E-JOIN-FOLDER", what, why, remedy).into())
 }
 

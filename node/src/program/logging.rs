@@ -50,7 +50,7 @@ pub(super) fn start_logging(options: &RunOptions) -> Result<(), Failure> {
     let filter = log_filter(&options.log).map_err(|error| {
         Explanation::new(
             "E-LOG-FILTER",
-            tr!("`{text}` is no filter for the log", text = options.log),
+            tr!("log-filter-invalid", text = options.log),
             error.to_string(),
             "use a level (error, warn, info, debug, trace), or module=level, with commas between \
              them",

@@ -30,6 +30,7 @@ mod tests;
 use std::ffi::OsString;
 use std::path::PathBuf;
 use std::process::ExitCode;
+use std::sync::LazyLock;
 
 use acd::ids::{PrincipalId, SiteId};
 use acd::text::Label;
@@ -46,7 +47,7 @@ pub use run::{end_foreground, run_in_foreground};
 
 /// A node of Quorumcall, a distributed contact centre.
 #[derive(Parser)]
-#[command(name = "quorumcall-node", version)]
+#[command(name = "quorumcall-node", version = version())]
 pub struct Arguments {
     /// The language for people: en, uk or ru. Default: that of the locale at a terminal, and English in
     /// files and pipes
@@ -66,7 +67,8 @@ pub enum Command {
     /// Joins a cluster, and runs the node in the foreground, until SIGTERM or Ctrl-C
     Join(JoinArguments),
     /// Founds a cluster with several nodes at once: makes its keys, and a folder for each node
-    Found(FoundArguments),
+    #[command(alias = "found")]
+    Bootstrap(FoundArguments),
     /// Issues an identity to a front end, a desktop or an operator, or to a node whose own has expired
     Issue(IssueArguments),
     /// Runs a node in the foreground, until SIGTERM or Ctrl-C
@@ -77,6 +79,15 @@ pub enum Command {
     Recover(RecoverArguments),
     /// Starts a cluster again from a backup, with one new node
     Restore(RestoreArguments),
+}
+
+/// Returns the text of `--version`: the release and the highest feature level that it supports.
+pub fn version() -> &'static str {
+    static VERSION: LazyLock<String> = LazyLock::new(|| {
+        let level = acd::limits::CLUSTER_VERSION_MAX;
+        format!("{} (feature level {level})", env!("CARGO_PKG_VERSION"))
+    });
+    &VERSION
 }
 
 /// Runs the daemon's command line. The first argument is the binary name.
@@ -90,7 +101,7 @@ pub fn main(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
             huge_pages::without_huge_pages();
             join::join(&arguments)
         }
-        Command::Found(arguments) => found::found(&arguments),
+        Command::Bootstrap(arguments) => found::found(&arguments),
         Command::Check(arguments) => check::check(&arguments),
         Command::Recover(arguments) => recover::recover(&arguments),
         Command::Restore(arguments) => restore::restore(&arguments),

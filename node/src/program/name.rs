@@ -7,7 +7,7 @@ use std::path::Path;
 pub const ALONE: &str = "quorumcall-node";
 /// The subcommands that messages may mention.
 const SUBCOMMANDS: [&str; 8] =
-    ["run", "init", "join", "found", "issue", "check", "recover", "restore"];
+    ["run", "init", "join", "bootstrap", "issue", "check", "recover", "restore"];
 
 /// Returns whether this process was invoked as the standalone daemon.
 pub fn is_standalone() -> bool {

@@ -15,7 +15,7 @@ pub fn check_owner(data: &Path) -> Result<(), Failure> {
     }
     Err(Explanation::new(
         "E-FOLDER-OWNER",
-        tr!("nothing is written into {file}", file = data.display()),
+        tr!("node-directory-other-owner", file = data.display()),
         "it belongs to another user, whose node could not read what you would leave there",
         "run the same command as that user; for the service: `runuser -u quorumcall -- …`",
     )

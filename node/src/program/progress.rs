@@ -42,11 +42,8 @@ fn learner_reason(node: &Node<TokioRuntime>) -> &'static str {
     let vacated = members.iter().filter(|(known, _)| known.leaving && votes(known.id));
     let vacated: Vec<_> = vacated.map(|(_, site)| *site).collect();
     match spread_replacing(&seats, &vacated).contains(&NodeId(node.number())) {
-        true => tr!("learner, caught up; waits for its vote"),
-        false => tr!(
-            "learner, caught up; stays so for now: voters are odd in number, and no city has a \
-             majority of them. It votes when the next place joins, or when a voter is gone"
-        ),
+        true => tr!("join-progress-awaiting-promotion"),
+        false => tr!("join-progress-stays-learner"),
     }
 }
 
@@ -63,18 +60,18 @@ fn join_progress(node: &Node<TokioRuntime>) -> (String, bool) {
     };
     let freshness = node.freshness();
     if !is_member || freshness.applied == 0 {
-        return (tr!("waits for the leader to find it").to_owned(), false);
+        return (tr!("join-progress-awaiting-leader").to_owned(), false);
     }
     let (applied, committed) = (freshness.applied, freshness.applied + freshness.lag);
     let wished = node.state().view().centre().node(NodeId(number)).map(|known| known.role);
     match wished {
-        _ if is_voter => (tr!("votes, as one of {voters}: it is a full member", voters), true),
+        _ if is_voter => (tr!("join-progress-voter", voters), true),
         Some(NodeRole::Learner) if freshness.lag == 0 => {
-            (tr!("learner, caught up at {applied}: it is a full member", applied), true)
+            (tr!("join-progress-learner", applied), true)
         }
         Some(NodeRole::Voter | NodeRole::Witness) if freshness.lag == 0 => {
             (learner_reason(node).to_owned(), false)
         }
-        _ => (tr!("learner: {applied} of {committed} entries", applied, committed), false),
+        _ => (tr!("join-progress-catching-up", applied, committed), false),
     }
 }

@@ -35,7 +35,7 @@ fn try_recover(arguments: &RecoverArguments) -> Result<(), Failure> {
         if !yes {
             return Err(RecoveryError::Unfinished { folder: left }.into());
         }
-        say(tr!("a recovery was begun here; it is finished now"));
+        say(tr!("recover-resuming"));
         let done = recovery::finish(&left)?;
         print_recovered(data, &done);
         return Ok(());
@@ -47,7 +47,7 @@ fn try_recover(arguments: &RecoverArguments) -> Result<(), Failure> {
     print!("{}", format_plan(&plan, &survey));
     let (true, Some(reason)) = (yes, reason) else {
         say("");
-        say(tr!("nothing was changed; with --yes --reason TEXT it is done"));
+        say(tr!("recover-dry-run"));
         return Ok(());
     };
     // State exists, so it alone determines whether bootstrap completed.
@@ -76,14 +76,11 @@ fn unfinished_recovery_dir(folder: &Path) -> Option<std::path::PathBuf> {
 fn print_recovered(data: &Path, done: &recovery::Recovered) {
     let (data, aside) = (data.display(), done.aside.display());
     say("");
-    say(&tr!("the cluster starts again with this node; what was replaced is in {aside}", aside));
-    detail(&tr!("start it: quorumcall-node run --data {data}", data));
-    detail(tr!("certificates whose revocation only the lost nodes knew are valid again:"));
-    command(tr!("quorumcall identity list; revoke them again"));
-    detail(tr!(
-        "other machines: empty their folders, except for `island`, then one command each, as for a new \
-         city:"
-    ));
+    say(&tr!("recover-succeeded", aside));
+    detail(&tr!("recover-start-hint", data));
+    detail(tr!("recover-revocations-lost"));
+    command(tr!("recover-revoke-again"));
+    detail(tr!("recover-rejoin-others"));
     command("quorumcall cluster join-token --site CITY --role voter");
     command("quorumcall-node join --token TOKEN --listen HOST:PORT --data DIR");
 }
@@ -108,76 +105,46 @@ fn report(path: &Path, now_ms: u64) -> Result<Report, Failure> {
 fn format_plan(plan: &Plan, survey: &DirInspection) -> String {
     let name = survey.report.name.as_deref().unwrap_or_default();
     let (node, site) = (plan.node, &plan.site);
-    let mut text =
-        tr!("cluster {name} starts again with node {node} at {site} alone", name, node, site);
+    let mut text = tr!("recover-plan-heading", name, node, site);
     let mut more = |line: &str| text.push_str(&format!("\n  {line}"));
     more(&tr!(
-        "its log ends at {place}, at log time {time}",
+        "recover-plan-log-end",
         place = place(Some(plan.last)),
         time = moment(plan.log_time_ms)
     ));
-    more(&tr!("certainly committed: up to {place}", place = place(plan.committed)));
+    more(&tr!("recover-plan-committed", place = place(plan.committed)));
     more(&match plan.undecided {
-        0 => tr!("nothing after that is in it").to_owned(),
-        count => tr!(
-            "{count} entry after that may have been acknowledged or not: it counts from now on"
-                | "{count} entries after that may have been acknowledged or not: they count from now on",
-            count
-        ),
+        0 => tr!("recover-plan-no-later-entries").to_owned(),
+        count => tr!("recover-plan-undecided-entries", count),
     });
     for other in &plan.others {
-        more(&tr!(
-            "node {node} has no more: its log ends at {place}",
-            node = other.node,
-            place = place(other.last)
-        ));
+        more(&tr!("recover-plan-survivor-not-ahead", node = other.node, place = place(other.last)));
     }
     let Plan { voters, silent, .. } = plan;
     more(&match plan.others.len() {
-        0 => tr!(
-            "may be lost: what was acknowledged without this node; of {voters} voters {silent} could \
-             not be asked",
-            voters,
-            silent
-        ),
-        _ => tr!(
-            "may be lost: what was acknowledged without these nodes; of {voters} voters {silent} could \
-             not be asked",
-            voters,
-            silent
-        ),
+        0 => tr!("recover-plan-loss-one-survivor", voters, silent),
+        _ => tr!("recover-plan-loss-several-survivors", voters, silent),
     });
     for member in &plan.dropped {
         more(&tr!(
-            "dropped: node {node} at {site} ({address}), with its sessions and streams",
+            "recover-plan-node-removed",
             node = member.node,
             site = member.site,
             address = member.address
         ));
     }
     for epoch in &survey.report.islands {
-        more(&tr!("kept: island {epoch}, which is merged into the recovered cluster", epoch));
+        more(&tr!("recover-plan-island-kept", epoch));
     }
-    more(tr!("ended: all open tokens to join by"));
+    more(tr!("recover-plan-tokens-revoked"));
     if !plan.authority {
-        more(tr!(
-            "NO AUTHORITY: this node does not keep the authority's key, without which nobody can \
-             join. Copy authority.pem into its folder from another voter's, or from where you keep it \
-             (ca.pem under that name, if the cluster was founded with `found`). If there is none any \
-             more: recover, start this node, `quorumcall snapshot save FILE --without-authority`, stop \
-             it, and `quorumcall-node restore FILE --new-authority …` into an empty folder; everybody \
-             needs a new identity then"
-        ));
+        more(tr!("recover-plan-no-ca-key"));
     }
     for remark in &plan.remarks {
-        more(&tr!("note: {remark}", remark = received(remark)));
+        more(&tr!("recover-plan-note", remark = received(remark)));
     }
     text.push_str("\n\n");
-    text.push_str(tr!(
-        "ONLY IF THE OTHERS ARE GONE FOR GOOD. If they still live, and are a majority, this makes two \
-         clusters, each of which answers the same calls. They will not talk to each other: this node's \
-         disk gets another incarnation, and the cluster another life."
-    ));
+    text.push_str(tr!("recover-plan-split-brain-warning"));
     text.push('\n');
     text
 }

@@ -33,7 +33,7 @@ fn passphrase(path: &Path) -> Result<Passphrase, BackupError> {
     match files::open(path).and_then(proto::passphrase::read_line) {
         Ok(line) => Passphrase::new(&line),
         Err(error) if error.kind() == ErrorKind::InvalidData => {
-            let what = tr!("its file is neither UTF-8 nor UTF-16 with a byte-order mark").into();
+            let what = tr!("passphrase-file-encoding").into();
             Err(BackupError::Passphrase { what })
         }
         Err(error) => Err(BackupError::File { path: path.to_owned(), error }),
@@ -59,7 +59,7 @@ fn try_restore(arguments: &RestoreArguments) -> Result<(), Failure> {
     let inputs = [passphrase_file, authority, erased].into_iter().flatten().chain([file]);
     let from_stdin = inputs.filter(|path| files::is_stdin(path)).count();
     if from_stdin > 1 {
-        let error = io::Error::other(tr!("only one argument can be standard input"));
+        let error = io::Error::other(tr!("stdin-used-twice-cause"));
         return Err(BackupError::File { path: "-".into(), error }.into());
     }
     let erased = match erased {
@@ -68,12 +68,7 @@ fn try_restore(arguments: &RestoreArguments) -> Result<(), Failure> {
         given => given.clone(),
     };
     if erased.is_none() {
-        eprintln!(
-            "{}",
-            tr!("warning: whoever was erased after this backup comes back with it, as no list of \
-                 erased customers is given. If anybody was, stop now and add --erased FILE, the \
-                 latest output of `quorumcall customer erased`")
-        );
+        eprintln!("{}", tr!("restore-no-erased-list-warning"));
     }
     let mut rng = rand::rng();
     let now_ms = SystemClock.now_ms();
@@ -97,51 +92,28 @@ fn try_restore(arguments: &RestoreArguments) -> Result<(), Failure> {
     let restored = runtime(None)?.block_on(restore_backup(request, &mut rng))?;
     let (name, id, node) = (&restored.name, restored.cluster, restored.node.0);
     let (data, taken) = (data.display(), moment(restored.taken_ms));
-    say(&tr!(
-        "cluster {name} ({id}) starts again with node {node} at {site}",
-        name,
-        id,
-        node,
-        site
-    ));
+    say(&tr!("restore-succeeded", name, id, node, site));
     let (entry, hash) = (restored.at, format!("{:032x}", restored.state_hash));
-    detail(&tr!("the state is that of entry {entry}, with hash {hash}", entry, hash));
-    detail(&tr!(
-        "{count} file of records is back" | "{count} files of records are back",
-        count = restored.segments
-    ));
-    detail(&tr!("start it: quorumcall-node run --data {data}", data));
+    detail(&tr!("restore-state-summary", entry, hash));
+    detail(&tr!("restore-record-files", count = restored.segments));
+    detail(&tr!("recover-start-hint", data));
     if erased.is_none() {
-        detail(&tr!(
-            "CUSTOMERS WHO WERE ERASED since {taken} ARE BACK: --erased FILE leaves them out, or",
-            taken
-        ));
-        detail(tr!("erase them again: quorumcall customer erase"));
+        detail(&tr!("restore-erased-customers-warning", taken));
+        detail(tr!("restore-erase-again"));
     }
     match restored.operator {
         None => {
-            detail(tr!(
-                "identities of people and machines that were issued before are still valid"
-            ));
-            detail(&tr!(
-                "CERTIFICATES THAT WERE REVOKED since {taken} ARE VALID AGAIN: revoke them again",
-                taken
-            ));
+            detail(tr!("restore-identities-valid"));
+            detail(&tr!("restore-revocations-lost", taken));
         }
         Some(admin) => {
-            detail(tr!(
-                "IT HAS A NEW AUTHORITY: identities that were issued before are no longer valid"
-            ));
+            detail(tr!("restore-new-ca-warning"));
             let file = format!("{data}/{OPERATOR_FILE}");
-            detail(&tr!(
-                "{file} is {admin}'s; quorumcall-node issue makes the others",
-                file,
-                admin
-            ));
+            detail(&tr!("restore-admin-identity", file, admin));
         }
     }
-    detail(tr!("other cities join: quorumcall cluster join-token --site CITY --role voter"));
-    detail(tr!("nodes of the old cluster, if any still run, are refused: stop them,"));
-    detail(tr!("empty their folders, except for `island`, and let them join again"));
+    detail(tr!("restore-add-sites"));
+    detail(tr!("restore-old-nodes-rejected"));
+    detail(tr!("restore-old-nodes-rejoin"));
     Ok(())
 }

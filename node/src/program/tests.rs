@@ -256,7 +256,7 @@ fn recoveries() -> Vec<Explanation> {
         RecoveryError::UnreliableData { folder: "/srv/a node".into(), finding },
         RecoveryError::Nothing { what: "its log has nothing yet".into() },
         RecoveryError::Inconsistent {
-            what: tr!("{file} is of node {node} itself", file = "/srv/a node", node = 1),
+            what: tr!("recover-survivor-same-node", file = "/srv/a node", node = 1),
         },
         RecoveryError::Behind { own: Some(at(5)), node: 2, other: at(9) },
         RecoveryError::Behind { own: None, node: 2, other: at(9) },

@@ -74,7 +74,7 @@ impl Explain for RecoveryError {
             Self::Identity(error) => error.explain(),
             Self::Folder { path, error } => Explanation::new(
                 "E-RECOVER-FOLDER",
-                tr!("{file} cannot be used", file = path.display()),
+                tr!("file-unusable", file = path.display()),
                 error.to_string(),
                 "look at the disk, its free space and the owner of the folder; run the same command \
                  again: it goes on where it was",
@@ -82,12 +82,12 @@ impl Explain for RecoveryError {
             Self::Unfinished { folder } => Explanation::new(
                 "E-RECOVER-UNFINISHED",
                 "the node does not start on this folder",
-                tr!("a recovery was begun in {file} and is not over", file = folder.display()),
+                tr!("recover-unfinished-cause", file = folder.display()),
                 "run the same `quorumcall-node recover … --yes` again: it finishes what was begun",
             ),
             Self::UnreliableData { folder, finding } => Explanation::new(
                 "E-RECOVER-DOUBTFUL",
-                tr!("nothing is recovered from {file}", file = folder),
+                tr!("recover-directory-damaged", file = folder),
                 format!("{} ({}): {}", finding.part, finding.code, finding.why),
                 "recover from another survivor's folder, or restore a backup",
             ),
@@ -107,30 +107,22 @@ impl Explain for RecoveryError {
                 "E-RECOVER-BEHIND",
                 "another survivor has more",
                 tr!(
-                    "node {node} has the log up to {what}, this one up to {own}",
+                    "recover-behind-cause",
                     node,
                     what = other,
-                    own = own.map_or(tr!("nothing").to_owned(), |own| own.to_string())
+                    own = own.map_or(tr!("value-nothing").to_owned(), |own| own.to_string())
                 ),
-                tr!(
-                    "recover on node {node}, with its own folder, and let this node join anew; if \
-                     that folder cannot be used, leave out its report, and lose what only it has",
-                    node
-                ),
+                tr!("recover-behind-remedy", node),
             ),
             Self::Quorum { nodes, voters } => Explanation::new(
                 "E-RECOVER-QUORUM",
                 "those who are left can decide",
-                tr!(
-                    "{text} are a majority of {voters} voters",
-                    text = format!("{nodes:?}"),
-                    voters
-                ),
+                tr!("recover-has-quorum-cause", text = format!("{nodes:?}"), voters),
                 "start them: they elect a leader, and nothing is lost",
             ),
             Self::Survivor { path, what } => Explanation::new(
                 "E-RECOVER-SURVIVOR",
-                tr!("{file} is no report of a survivor", file = path.display()),
+                tr!("recover-report-invalid", file = path.display()),
                 what.clone(),
                 "name a node's folder, or what `quorumcall-node check -o json` printed for one",
             ),

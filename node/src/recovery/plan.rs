@@ -61,7 +61,7 @@ impl Plan {
             return Err(nothing("the cluster was never initialised"));
         }
         if !own.members.iter().any(|member| member.node == node) {
-            let what = tr!("node {node} is no member by its own log: it was removed", node);
+            let what = tr!("recover-node-removed", node);
             return Err(RecoveryError::Inconsistent { what });
         }
         let mut terms = vec![last.term];
@@ -95,13 +95,7 @@ impl Plan {
         let known = committed.map_or(0, |committed| committed.index + 1);
         // No peer remains that could supply the missing records.
         let missing = own.records.iter().flat_map(|records| &records.missing);
-        let lost = missing.map(|Range { from, to }| {
-            tr!(
-                "records of entries {from} to {to} are lost: this node does not have them",
-                from,
-                to
-            )
-        });
+        let lost = missing.map(|Range { from, to }| tr!("recover-records-lost", from, to));
         let is_said = |finding: &&Finding| {
             !["E-CHECK-RECORDS", "E-SEGMENT-MISSING"].contains(&finding.code.as_str())
         };
@@ -131,16 +125,13 @@ fn check_survivor(own: &Report, node: u64, other: &Report) -> Result<Survivor, R
     let unsuitable = |what: String| RecoveryError::Inconsistent { what };
     let file = &other.folder;
     let Some(number) = other.node.filter(|_| other.cluster == own.cluster) else {
-        return Err(unsuitable(tr!("{file} is no folder of this cluster", file)));
+        return Err(unsuitable(tr!("recover-survivor-other-cluster", file)));
     };
     if number == node {
-        return Err(unsuitable(tr!("{file} is of node {node} itself", file, node)));
+        return Err(unsuitable(tr!("recover-survivor-same-node", file, node)));
     }
     if other.epoch.is_some() && other.epoch != own.epoch {
-        return Err(unsuitable(tr!(
-            "{file} is of another life of the cluster: it was recovered since, or restored",
-            file
-        )));
+        return Err(unsuitable(tr!("recover-survivor-other-epoch", file)));
     }
     Ok(Survivor { node: number, last: other.last() })
 }

@@ -146,7 +146,7 @@ impl From<Vote> for VoteReport {
 impl fmt::Display for LogPosition {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { index, term, node: _ } = self;
-        f.write_str(&tr!("entry {index}, of term {term}", index, term))
+        f.write_str(&tr!("check-log-position", index, term))
     }
 }
 

@@ -61,16 +61,11 @@ fn check_swappable(data: &Path) -> Result<(), RecoveryError> {
             Err(error) => return Err(map_io_error(&path)(error)),
         };
         let what = match (found.is_symlink(), found.dev() == here) {
-            (true, _) => tr!("is a symbolic link"),
-            (_, false) => tr!("is on another file system than the data folder"),
+            (true, _) => tr!("recover-path-symlink"),
+            (_, false) => tr!("recover-path-other-filesystem"),
             _ => continue,
         };
-        let what = tr!(
-            "{file} {what}: stop here, copy what it holds into the data folder under the same name, \
-             and put the link or mount away",
-            file = path.display(),
-            what
-        );
+        let what = tr!("recover-path-unsupported", file = path.display(), what);
         return Err(RecoveryError::Inconsistent { what });
     }
     Ok(())

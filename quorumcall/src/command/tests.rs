@@ -41,11 +41,39 @@ fn node_noun_has_operator_and_daemon_subcommands() {
     assert_eq!(daemon_arguments(&words("quorumcall node list")), None);
     assert_eq!(daemon_arguments(&words("quorumcall site run")), None);
     let help = whole().find_subcommand_mut("node").expect("a noun").render_help().to_string();
-    for verb in ["list", "promote", "run", "init", "join", "found", "issue", "check", "recover"] {
+    for verb in ["list", "promote", "run", "init", "join", "bootstrap", "issue", "check", "recover"]
+    {
         assert!(help.contains(&format!("\n  {verb} ")), "{verb}: {help}");
     }
     let at = |verb: &str| help.find(&format!("\n  {verb} ")).expect("a verb");
     assert!(at("keep") < at("init"), "those that ask a cluster come first: {help}");
+}
+
+#[test]
+fn version_names_the_feature_level() {
+    let (_, version, _) = run_line("--version");
+    assert_eq!(version, "quorumcall 0.1.5 (feature level 5)\n");
+}
+
+#[test]
+fn aliases_name_the_same_commands() {
+    let program = whole();
+    let find = |line: &str| {
+        let command = line.split(' ').try_fold(&program, clap::Command::find_subcommand);
+        command.map(clap::Command::get_name)
+    };
+    for (alias, name) in [
+        ("node found", "bootstrap"),
+        ("alarm ack", "acknowledge"),
+        ("agent monitor", "listen"),
+        ("agent logout", "log-out"),
+        ("node cancel-remove", "keep"),
+        ("node island start", "begin"),
+        ("node island stop", "end"),
+    ] {
+        assert_eq!(find(alias), Some(name), "{alias}");
+    }
+    assert!(is_daemon_verb("found") && is_daemon_verb("bootstrap"));
 }
 
 #[test]

@@ -57,16 +57,16 @@ pub(super) fn failure_of(agents: &[&str], sent: &[Option<Sent>], done: &str) -> 
     let (agent, sent, error) = worst.or(errors.first())?;
     let failure = Failure::from_error(error);
     if failure.code == ErrorCode::OutcomeUnknown {
-        let whether = tr!("whether {agent} was {done}", agent, done);
+        let whether = tr!("agent-change-outcome-unknown", agent, done);
         let look = format!("`quorumcall agent show {agent}`");
         return Some(failure.in_doubt(&whether, &look, sent.request));
     }
     let what = match errors.len() {
-        1 => tr!("{agent} was not {done}", agent, done),
-        all => tr!("{agent} and {others} more were not {done}", agent, others = all - 1, done),
+        1 => tr!("agent-change-failed", agent, done),
+        all => tr!("agent-change-failed-many", agent, others = all - 1, done),
     };
     let remedy = match failure.code {
-        ErrorCode::StalePlan => tr!("look again at the agents that are left, then decide").into(),
+        ErrorCode::StalePlan => tr!("agent-change-stale-remedy").into(),
         _ => failure.remedy,
     };
     Some(Failure { what, remedy, ..failure })

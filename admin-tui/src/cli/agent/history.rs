@@ -171,7 +171,7 @@ impl Printable for History {
                 self.clock.text(row.began_ms),
                 match row.ended_ms {
                     Some(_) => lasted,
-                    None => tr!("{duration} so far", duration = lasted),
+                    None => tr!("agent-history-ongoing", duration = lasted),
                 },
                 row.words(),
                 row.site.clone(),

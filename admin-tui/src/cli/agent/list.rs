@@ -101,8 +101,7 @@ impl Printable for AgentList {
         let more = match &self.next {
             Some(next) if self.total > shown => {
                 let total = self.total;
-                tr!("{shown} of {total} agents; more with --after {next}", shown, total, next)
-                    + "\n"
+                tr!("agent-list-more", shown, total, next) + "\n"
             }
             _ => String::new(),
         };

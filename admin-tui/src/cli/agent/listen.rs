@@ -58,27 +58,9 @@ impl Printable for MonitorResult {
     fn table(&self) -> String {
         let Self { agent, contact, phone, site, how } = self;
         let mut text = match *how {
-            "whisper" => tr!(
-                "{phone} at {site} rings, to whisper in {contact} of {agent}",
-                phone,
-                site,
-                contact,
-                agent
-            ),
-            "barge" => tr!(
-                "{phone} at {site} rings, to barge in {contact} of {agent}",
-                phone,
-                site,
-                contact,
-                agent
-            ),
-            _ => tr!(
-                "{phone} at {site} rings, to listen in {contact} of {agent}",
-                phone,
-                site,
-                contact,
-                agent
-            ),
+            "whisper" => tr!("agent-monitor-ringing-whisper", phone, site, contact, agent),
+            "barge" => tr!("agent-monitor-ringing-barge", phone, site, contact, agent),
+            _ => tr!("agent-monitor-ringing-listen", phone, site, contact, agent),
         };
         text.push('\n');
         text
@@ -89,16 +71,16 @@ pub(super) fn run(options: &Options, args: &AgentListenArgs) -> Result<String, F
     let conversation = ClusterConnection::open(options)?;
     let ask = api::GetAgentRequest { linearizable: true, agent: args.agent.to_string() };
     let answer = conversation.read(ask)?;
-    let agent = answer.agent.ok_or_else(|| incomplete(tr!("does not describe the agent")))?;
+    let agent = answer.agent.ok_or_else(|| incomplete(tr!("response-missing-agent")))?;
     let agent = AgentRow::of(agent)?;
     let contact = conversation_of(&agent, args.contact.as_ref())?;
     let site = match (&args.site, &agent.site) {
         (Some(site), _) => site.clone(),
         (None, Some(site)) => {
-            SiteId::new(site).map_err(|_| incomplete(tr!("has a site of no name")))?
+            SiteId::new(site).map_err(|_| incomplete(tr!("response-invalid-site-id")))?
         }
         (None, None) => {
-            return Err(incomplete(tr!("has a conversation of an agent who works nowhere")));
+            return Err(incomplete(tr!("response-agent-without-site")));
         }
     };
     let (how, word) = match (args.whisper, args.barge) {
@@ -116,7 +98,7 @@ pub(super) fn run(options: &Options, args: &AgentListenArgs) -> Result<String, F
     let phone = Phone { name: args.phone.clone(), site };
     let command = ContactCommand::Overhear { contact, phone, how }.into();
     let sent = Sent::command(&conversation, &command, Some(&args.reason))?;
-    sent.committed(tr!("whether the phone rings"), "quorumcall audit list")?;
+    sent.committed(tr!("phone-ring-outcome-unknown"), "quorumcall audit list")?;
     print(&listens, options.output)
 }
 
@@ -128,18 +110,17 @@ fn conversation_of(agent: &AgentRow, meant: Option<&ContactId>) -> Result<Contac
     let found = match (meant, &all[..]) {
         (Some(meant), all) if all.contains(&meant.as_str()) => return Ok(meant.clone()),
         (None, [one]) => {
-            return ContactId::new(one)
-                .map_err(|_| incomplete(tr!("has a contact of no proper name")));
+            return ContactId::new(one).map_err(|_| incomplete(tr!("response-invalid-contact-id")));
         }
-        (_, []) => tr!("{agent} is in no conversation", agent = agent.id),
+        (_, []) => tr!("agent-monitor-no-conversation", agent = agent.id),
         (Some(meant), all) => tr!(
-            "{agent} is not in conversation with {contact}, but with {others}",
+            "agent-monitor-wrong-contact",
             agent = agent.id,
             contact = meant,
             others = all.join(", ")
         ),
         (None, all) => tr!(
-            "{agent} is in {count} conversations: {contacts}",
+            "agent-monitor-ambiguous",
             agent = agent.id,
             count = all.len(),
             contacts = all.join(", ")
@@ -147,9 +128,9 @@ fn conversation_of(agent: &AgentRow, meant: Option<&ContactId>) -> Result<Contac
     };
     Err(Failure::new(
         ErrorCode::Precondition,
-        tr!("no phone rings"),
+        tr!("agent-monitor-failed"),
         found,
-        tr!("name one with --contact; `quorumcall agent show` lists them"),
+        tr!("agent-monitor-failed-remedy"),
     ))
 }
 

@@ -52,8 +52,10 @@ pub enum AgentVerb {
     NotReady(AgentNotReadyArgs),
     /// Ends the sessions of agents. What they were offered goes back to its place; their conversations
     /// go on without them, as orphans.
+    #[command(visible_alias = "logout")]
     LogOut(AgentSteerArgs),
     /// Listens to an agent's conversation from a phone, which rings.
+    #[command(visible_alias = "monitor")]
     Listen(AgentListenArgs),
 }
 

@@ -104,7 +104,7 @@ impl AgentRow {
             teams: _,
             options: _,
         } = stored;
-        let config = config.ok_or_else(|| incomplete(tr!("has an agent without a name")))?;
+        let config = config.ok_or_else(|| incomplete(tr!("response-agent-without-name")))?;
         let (presence, reason) = match presence.and_then(|presence| presence.presence) {
             Some(State::Ready(_)) => ("ready", None),
             Some(State::NotReady(reason)) => ("not-ready", Some(NotReady::of(&reason))),
@@ -174,7 +174,7 @@ impl AgentRow {
     /// is never shown as ready.
     pub(crate) fn state_text(&self) -> String {
         match self.reason.as_ref().filter(|_| self.doing == "not-ready") {
-            Some(NotReady { kind: "said", said: Some(reason) }) => tr!("break: {reason}", reason),
+            Some(NotReady { kind: "said", said: Some(reason) }) => tr!("agent-state-break", reason),
             Some(why) => why.words(),
             None => self.activity_text(),
         }
@@ -196,11 +196,10 @@ impl AgentRow {
         let reason = self.reason.as_ref().filter(|_| word == "not-ready");
         let reason = reason.map(|why| format!(": {}", why.words()));
         let pending = self.pending.as_ref();
-        let pending = pending.map(|why| tr!("then not ready: {why}", why = why.words()));
+        let pending = pending.map(|why| tr!("agent-state-pending-not-ready", why = why.words()));
         let word = in_words(word);
         let by = self.phone.as_ref().filter(|_| self.alone);
-        let by =
-            by.map(|PhoneRow { name, site }| tr!("by phone {phone} at {site}", phone = name, site));
+        let by = by.map(|PhoneRow { name, site }| tr!("agent-state-by-phone", phone = name, site));
         let [pending, by] = [pending, by].map(|part| part.map(|part| format!(", {part}")));
         let parts = [reason, pending, by].map(Option::unwrap_or_default);
         format!("{word}{}", parts.concat())
@@ -218,7 +217,7 @@ pub(crate) fn states() -> Vec<(&'static str, String)> {
     let why = |kind, said| (kind, NotReady { kind, said }.words());
     let reasons = ["logged-in", "rona", "phone-off", "other-call"].map(|kind| why(kind, None));
     let said =
-        [("said", tr!("break: {reason}", reason = "")), why("supervisor", Some(String::new()))];
+        [("said", tr!("agent-state-break", reason = "")), why("supervisor", Some(String::new()))];
     doing.into_iter().chain(reasons).chain(said).collect()
 }
 

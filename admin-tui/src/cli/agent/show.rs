@@ -43,10 +43,10 @@ impl AgentDetails {
         let ask = api::GetAgentRequest { linearizable: *linearizable, agent: agent.to_string() };
         let answer = ClusterConnection::open(options)?.read(ask)?;
         let freshness = Freshness::of(answer.freshness)?;
-        let stored = answer.agent.ok_or_else(|| incomplete(tr!("does not describe the agent")))?;
+        let stored = answer.agent.ok_or_else(|| incomplete(tr!("response-missing-agent")))?;
         let config = stored.config.clone().unwrap_or_default();
         let config = agent_file_form(config, stored.options)
-            .map_err(|_| incomplete(tr!("has a configuration that this program does not know")))?;
+            .map_err(|_| incomplete(tr!("response-unknown-configuration")))?;
         Ok(Self { freshness, agent: AgentRow::of(stored)?, config })
     }
 }
@@ -56,8 +56,8 @@ impl Printable for AgentDetails {
         let agent = &self.agent;
         let now_ms = self.freshness.now_ms;
         let session = match (&agent.site, agent.node) {
-            (Some(site), Some(node)) => tr!("at {site}, on node {node}", site, node),
-            _ => tr!("none").into(),
+            (Some(site), Some(node)) => tr!("agent-show-session", site, node),
+            _ => tr!("word-none").into(),
         };
         let mut facts = Facts::default();
         facts.fact("agent", &agent.id).fact("name", &agent.name);
@@ -78,12 +78,12 @@ impl Printable for AgentDetails {
         if let Some(moved) = &agent.moved {
             let until = ahead(moved.until_ms, now_ms);
             let site = &moved.home_site;
-            facts.fact("moved", tr!("until {until}; counts for {site} meanwhile", until, site));
+            facts.fact("moved", tr!("agent-show-moved", until, site));
         }
         if let Some(PhoneRow { name, site }) = &agent.phone {
             let phone = match agent.alone {
-                true => tr!("{phone} at {site}, and no desktop", phone = name, site),
-                false => tr!("{phone} at {site}", phone = name, site),
+                true => tr!("agent-show-phone-only", phone = name, site),
+                false => tr!("agent-show-phone", phone = name, site),
             };
             facts.fact("phone", phone);
         }

@@ -93,20 +93,20 @@ impl Deed {
     /// Returns the past participle used in messages.
     fn done(&self) -> &'static str {
         match self {
-            Self::Ready => tr!("made ready"),
-            Self::NotReady(_) => tr!("made not ready"),
-            Self::LogOut => tr!("logged out"),
-            Self::EndMove => tr!("moved back"),
+            Self::Ready => tr!("agent-done-ready"),
+            Self::NotReady(_) => tr!("agent-done-not-ready"),
+            Self::LogOut => tr!("agent-done-logged-out"),
+            Self::EndMove => tr!("agent-done-moved-back"),
         }
     }
 
     /// Returns the message for when no agent was changed.
     fn undone(&self) -> &'static str {
         match self {
-            Self::Ready => tr!("nobody was made ready"),
-            Self::NotReady(_) => tr!("nobody was made not ready"),
-            Self::LogOut => tr!("nobody was logged out"),
-            Self::EndMove => tr!("nobody was moved back"),
+            Self::Ready => tr!("agent-ready-failed"),
+            Self::NotReady(_) => tr!("agent-not-ready-failed"),
+            Self::LogOut => tr!("agent-log-out-failed"),
+            Self::EndMove => tr!("agent-end-move-failed"),
         }
     }
 
@@ -118,19 +118,14 @@ impl Deed {
     fn question(&self, count: usize, talking: usize) -> String {
         match self {
             Self::Ready => {
-                tr!("Make {count} agent ready?" | "Make {count} agents ready?", count)
+                tr!("agent-ready-confirm", count)
             }
             Self::NotReady(_) => {
-                tr!("Make {count} agent not ready?" | "Make {count} agents not ready?", count)
+                tr!("agent-not-ready-confirm", count)
             }
-            Self::LogOut if talking > 0 => tr!(
-                "Log out {count} agent, {talking} IN CONVERSATION?"
-                    | "Log out {count} agents, {talking} IN CONVERSATION?",
-                count,
-                talking
-            ),
-            Self::LogOut => tr!("Log out {count} agent?" | "Log out {count} agents?", count),
-            Self::EndMove => tr!("Move {count} agent back?" | "Move {count} agents back?", count),
+            Self::LogOut if talking > 0 => tr!("agent-log-out-confirm-busy", count, talking),
+            Self::LogOut => tr!("agent-log-out-confirm", count),
+            Self::EndMove => tr!("agent-end-move-confirm", count),
         }
     }
 
@@ -208,7 +203,7 @@ impl Row {
         let usual = queues_text(&usual.map(|a| (a.queue, a.grade)).collect());
         let row = AgentRow::of(stored)?;
         let id = AgentId::new(&row.id);
-        let id = id.map_err(|_| incomplete(tr!("has an agent of no proper name")))?;
+        let id = id.map_err(|_| incomplete(tr!("response-invalid-agent-id")))?;
         Ok(Self {
             presence_text: row.presence_text(),
             state_text: row.state_text(),
@@ -242,31 +237,27 @@ impl Row {
     /// Records the previewed result of this agent's command: its rejection, or its effect on the
     /// agent.
     fn foretell(&mut self, deed: &Deed, refused: Option<&Refused>, fate: Option<&AgentFate>) {
-        let serves = || tr!("serves {queues}", queues = self.usual);
+        let serves = || tr!("agent-plan-serves", queues = self.usual);
         let offline = self.presence == "offline";
         let (step, then) = match (deed, refused.map(|refused| &*refused.code)) {
             (Deed::EndMove, Some("invalid-config")) => (Step::Done, serves()),
             (Deed::EndMove, _) => (Step::Do, serves()),
             (Deed::LogOut, Some("stale-session")) => (Step::Done, in_words("offline").into()),
             (_, Some("stale-session")) if offline => {
-                (Step::Impossible, tr!("is not logged in").into())
+                (Step::Impossible, tr!("agent-plan-not-logged-in").into())
             }
             (_, Some("stale-session")) => {
-                let lost = tr!("has lost the session, and is as before when it is back");
+                let lost = tr!("agent-plan-unreachable");
                 (Step::Impossible, lost.into())
             }
             (_, Some(_)) => (Step::Do, doubt(refused)),
             (_, None) => match fate {
                 Some(AgentFate { left: count @ 1.., .. }) => {
-                    let then = tr!(
-                        "offline; {count} conversation goes on WITHOUT THE AGENT"
-                            | "offline; {count} conversations go on WITHOUT THE AGENT",
-                        count = *count
-                    );
+                    let then = tr!("agent-plan-log-out-orphans", count = *count);
                     (Step::Do, then)
                 }
                 Some(AgentFate { once_free: true, .. }) => {
-                    (Step::Do, tr!("not ready once free").into())
+                    (Step::Do, tr!("agent-plan-pending-not-ready").into())
                 }
                 Some(AgentFate { presence, .. }) => (Step::Do, in_words(presence).into()),
                 None => (Step::Done, in_words(self.presence).into()),
@@ -288,7 +279,7 @@ impl AgentPlan {
             ErrorCode::Precondition,
             deed.undone(),
             format!("{} {}", row.agent, row.then),
-            tr!("leave this agent out; `quorumcall agent list` shows who is there"),
+            tr!("agent-change-impossible-remedy"),
         ))
     }
 
@@ -361,8 +352,8 @@ fn steer(
                 return Err(Failure::new(
                     ErrorCode::StalePlan,
                     deed.undone(),
-                    tr!("{agent} has begun a conversation since the plan was made", agent),
-                    tr!("look again, then decide"),
+                    tr!("agent-plan-stale-conversation", agent),
+                    tr!("plan-stale-review-remedy"),
                 ));
             }
         }

@@ -85,8 +85,8 @@ impl AgentSelectionArgs {
 fn too_many(count: u64) -> Failure {
     Failure::new(
         ErrorCode::Precondition,
-        tr!("nothing was changed"),
-        tr!("{count} agents match, and at most {max} are changed at once", count, max = AGENTS_MAX),
-        tr!("narrow the filter, and do it in parts"),
+        tr!("error-nothing-changed"),
+        tr!("agent-selection-too-large", count, max = AGENTS_MAX),
+        tr!("agent-selection-too-large-remedy"),
     )
 }

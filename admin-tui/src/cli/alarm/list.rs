@@ -40,9 +40,9 @@ pub(super) fn list(options: &Options, read: ReadArgs) -> Result<Answer, Failure>
 fn partitioned(island: &Freshness) -> Failure {
     Failure::new(
         ErrorCode::NothingDecided,
-        tr!("site {site} has no quorum", site = island.site),
-        tr!("it runs in island mode, and serves only its own callers"),
-        tr!("restore the link to the other sites"),
+        tr!("alarm-island-no-quorum", site = island.site),
+        tr!("alarm-island-no-quorum-cause"),
+        tr!("alarm-island-no-quorum-remedy"),
     )
 }
 
@@ -68,7 +68,7 @@ impl ClosedQueue {
     fn of(row: &QueueRow) -> Option<Self> {
         let (until_ms, queue) = (row.manually_closed_until()?, row.id.clone());
         let words = tr!(
-            "{queue} is closed until {time}: {newcomers}",
+            "alarm-queue-closed-until",
             queue,
             time = time(until_ms),
             newcomers = row.newcomers()
@@ -103,11 +103,7 @@ impl ListedAlarm {
 
 /// Formats the number of contacts waiting in an unserved queue, with advice.
 pub(crate) fn unserved_message(queue: &str, count: u32) -> String {
-    tr!(
-        "{queue}: {count} waiting, and nobody is there: get agents ready, or move some there",
-        queue,
-        count
-    )
+    tr!("alarm-queue-no-agents", queue, count)
 }
 
 impl Printable for AlarmList {
@@ -136,11 +132,17 @@ impl Printable for AlarmList {
             }
             table.row([
                 alarm.id.clone(),
-                if alarm.critical { tr!("CRITICAL").into() } else { String::new() },
+                if alarm.critical {
+                    tr!("alarm-severity-critical-upper").into()
+                } else {
+                    String::new()
+                },
                 duration(now_ms.saturating_sub(alarm.since_ms)),
                 known.clone(),
                 holder(&known, alarm.acknowledged_since_ms, now_ms),
-                shelved.map(|left| tr!("for {left}", left = duration(left))).unwrap_or_default(),
+                shelved
+                    .map(|left| tr!("alarm-shelved-remaining", left = duration(left)))
+                    .unwrap_or_default(),
                 listed.words().into_owned(),
                 note,
             ]);
@@ -157,7 +159,7 @@ impl Printable for AlarmList {
         }
         let notes = notes.text();
         if !notes.is_empty() && !is_machine_readable() {
-            text += &format!("\n{}\n{notes}", tr!("notes for the next shift"));
+            text += &format!("\n{}\n{notes}", tr!("alarm-list-notes"));
         }
         format!("{text}\n{}", self.freshness.line())
     }

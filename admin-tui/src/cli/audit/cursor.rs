@@ -44,9 +44,9 @@ impl Cursor {
             Ok(_) => serde_json::from_slice(&bytes).map(Some).map_err(|_| {
                 Failure::new(
                     ErrorCode::Precondition,
-                    tr!("{file} cannot be read", file = path.display()),
-                    tr!("it is not the cursor of an audit export"),
-                    tr!("name another cursor file, or delete this one to export from the start"),
+                    tr!("file-read-failed", file = path.display()),
+                    tr!("audit-cursor-invalid-cause"),
+                    tr!("audit-cursor-invalid-remedy"),
                 )
             }),
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),

@@ -71,9 +71,9 @@ fn audit_log_contains(
 fn send_failure(server: &str, error: &io::Error) -> Failure {
     Failure::new(
         ErrorCode::Output,
-        tr!("{server} takes no acts", server),
+        tr!("audit-syslog-send-failed", server),
         error.to_string(),
-        tr!("check the address and the log server; these acts are sent again the next time"),
+        tr!("audit-syslog-send-failed-remedy"),
     )
 }
 
@@ -82,12 +82,9 @@ fn send_failure(server: &str, error: &io::Error) -> Failure {
 fn incomplete() -> Failure {
     Failure::new(
         ErrorCode::Unavailable,
-        tr!("no acts are written"),
-        tr!("the nodes that answer lack some records of that time"),
-        tr!(
-            "try again later, or ask another node, `--endpoint`; if no node has them any more, write \
-             what there is into another file: `quorumcall audit export - > FILE`"
-        ),
+        tr!("audit-export-failed"),
+        tr!("audit-export-incomplete-cause"),
+        tr!("audit-export-incomplete-remedy"),
     )
 }
 
@@ -96,13 +93,9 @@ fn incomplete() -> Failure {
 fn binary_too_old(version: u32) -> Failure {
     Failure::new(
         ErrorCode::Precondition,
-        tr!("no acts are written"),
-        tr!(
-            "the cluster goes by version {version} of the rules, this program knows version {known}",
-            version,
-            known = CLUSTER_VERSION_MAX
-        ),
-        tr!("install the program of the cluster's release here"),
+        tr!("audit-export-failed"),
+        tr!("feature-level-unsupported", version, known = CLUSTER_VERSION_MAX),
+        tr!("audit-export-outdated-remedy"),
     )
 }
 
@@ -235,23 +228,14 @@ pub(super) fn run(
             file.sync_all().map_err(|error| Failure::unwritable(&path, &error))?;
         }
     }
-    let mut text = tr!(
-        "{count} act added to {file}" | "{count} acts added to {file}",
-        count,
-        file = args.file.display()
-    ) + "\n";
+    let mut text = tr!("audit-export-done", count, file = args.file.display()) + "\n";
     if let Some(path) = cursor_file.filter(|_| reached != saved.unwrap_or_default())
         && let Err(error) = reached.save(&path)
     {
         if args.cursor_file.is_some() {
             return Err(Failure::unwritable(&path, &error));
         }
-        text += &tr!(
-            "warning: {file} cannot be written ({error}), so the export starts over after a rotation; \
-             use --cursor-file",
-            file = path.display(),
-            error
-        );
+        text += &tr!("audit-cursor-unwritable-warning", file = path.display(), error);
         text.push('\n');
     }
     Ok(keep_stdout_for_data(&args.file, Answer { text, failure }, terminal))
@@ -273,22 +257,18 @@ fn json(line: &Line) -> Result<String, Failure> {
 /// The error for an audit log with missing or modified entries.
 fn broken_chain_failure(broken: &[Broken]) -> Failure {
     let told = broken.iter().map(|broken| match broken {
-        Broken::Missing(from, to) if from == to => tr!("act {from} is missing", from),
-        Broken::Missing(from, to) => tr!("acts {from} to {to} are missing", from, to),
-        Broken::Changed(number) => tr!("act {number} is not as it was written", number),
+        Broken::Missing(from, to) if from == to => tr!("audit-gap-entry-missing", from),
+        Broken::Missing(from, to) => tr!("audit-gap-entries-missing", from, to),
+        Broken::Changed(number) => tr!("audit-gap-entry-altered", number),
         Broken::Again(number) => {
-            tr!(
-                "another act {number} follows: the cluster began anew without its last acts",
-                number
-            )
+            tr!("audit-gap-entry-diverged", number)
         }
     });
     Failure::new(
         ErrorCode::AuditBroken,
-        tr!("the audit trail has a gap"),
+        tr!("audit-gap"),
         plain(&told.collect::<Vec<_>>().join("; ")).into_owned(),
-        tr!("if they were not deleted because of their age, export the trail from another node, \
-             `--endpoint`, and compare the files"),
+        tr!("audit-gap-remedy"),
     )
 }
 

@@ -101,9 +101,9 @@ pub(super) fn run(
     let trail = Trail::read(&conversation, (from_ms, None), |_| true, usize::MAX, read)?;
     let mut plan = UndoPlan::of(trail, request);
     if plan.acts.is_empty() {
-        let why = tr!("nothing that can be taken back was done under {request}", request);
-        let remedy = tr!("`quorumcall audit list` has the column UNDO; --since looks further back");
-        return Err(Failure::not_found(tr!("nothing was changed"), why, remedy.into()));
+        let why = tr!("audit-undo-not-found", request);
+        let remedy = tr!("audit-undo-not-found-remedy");
+        return Err(Failure::not_found(tr!("error-nothing-changed"), why, remedy.into()));
     }
     let commands: Vec<Command> = plan.to_do().map(|act| act.back.clone()).collect();
     if commands.is_empty() {
@@ -116,7 +116,7 @@ pub(super) fn run(
     let proposal = Proposal {
         text: plan.table(),
         obstacle: None,
-        ask: Ask::YesOrNo(tr!("Take {count} act back?" | "Take {count} acts back?", count)),
+        ask: Ask::YesOrNo(tr!("audit-undo-confirm", count)),
         needs_reason: false,
         report: plan,
     };
@@ -139,10 +139,10 @@ fn failure(sent: &Sent) -> Option<Failure> {
     let failure = Failure::from_error(sent.answer.as_ref().err()?);
     Some(match failure.code {
         ErrorCode::OutcomeUnknown => {
-            let whether = tr!("whether all of it was taken back");
+            let whether = tr!("audit-undo-outcome-unknown");
             failure.in_doubt(whether, "`quorumcall audit list`", sent.request)
         }
-        _ => Failure { what: tr!("not all of it was taken back").into(), ..failure },
+        _ => Failure { what: tr!("audit-undo-incomplete").into(), ..failure },
     })
 }
 
@@ -155,7 +155,7 @@ impl Printable for UndoPlan {
                 format!("{command} {subject}").trim_end().to_owned(),
                 undo.strip_prefix("quorumcall ").unwrap_or(undo).to_owned(),
                 match changed_by {
-                    Some(who) => tr!("left as {who} has it", who),
+                    Some(who) => tr!("audit-undo-superseded", who),
                     None => outcome.words(),
                 },
             ]);

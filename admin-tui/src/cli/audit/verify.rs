@@ -55,14 +55,11 @@ impl Printable for VerificationResult {
             facts.fact("unverifiable leading entries", unverified.to_string());
         }
         let range = match first {
-            1 => tr!("entries 1 to {last}", last),
-            _ => tr!("entries {first} to {last}; EARLIER ENTRIES ARE NOT INCLUDED", first, last),
+            1 => tr!("audit-verify-range-full", last),
+            _ => tr!("audit-verify-range-partial", first, last),
         };
         facts.fact("chain", range).fact("last hash", last_hash);
-        let compare = tr!(
-            "Compare the last hash with that of entry {last} in `quorumcall audit list -o json`.",
-            last
-        );
+        let compare = tr!("audit-verify-compare-hint", last);
         format!("{}{compare}\n", facts.text())
     }
 }
@@ -102,9 +99,9 @@ impl<'a> Input<'a> {
         if input.line.starts_with(&[0xff, 0xfe]) || input.line.starts_with(&[0xfe, 0xff]) {
             return Err(Failure::new(
                 ErrorCode::FileUnreadable,
-                tr!("{file} cannot be read", file = path.display()),
-                tr!("it is not UTF-8"),
-                tr!("save it as UTF-8"),
+                tr!("file-read-failed", file = path.display()),
+                tr!("file-not-utf8-cause"),
+                tr!("file-not-utf8-remedy"),
             ));
         }
         Ok(input)
@@ -145,7 +142,7 @@ struct Chain {
 impl Chain {
     /// Checks the next line. The error describes its problem.
     fn push(&mut self, line: &[u8]) -> Result<(), String> {
-        let malformed = || tr!("the line is not an exported audit entry").to_owned();
+        let malformed = || tr!("audit-verify-malformed-line").to_owned();
         let json = json_of(line).ok_or_else(malformed)?;
         serde_json::from_slice::<UniqueKeys>(json).map_err(|_| malformed())?;
         let fields: Value = serde_json::from_slice(json).map_err(|_| malformed())?;
@@ -155,7 +152,7 @@ impl Chain {
             // Entries from before feature level 4 come first. Later, only a file that starts over repeats them.
             let starts_over = self.last_in_file.is_none() && self.unverified > 0;
             if !self.hashes.is_empty() && !starts_over {
-                return Err(tr!("the entry has no hash").into());
+                return Err(tr!("audit-verify-no-hash").into());
             }
             self.unverified += 1;
             return Ok(());
@@ -175,14 +172,13 @@ impl Chain {
         let (covered, context) = (decode(covered)?, decode(context)?);
         let is_intact = |previous| proto::keyed_hash(previous, &covered) == link.hash;
         if ![previous, stated].into_iter().flatten().all(is_intact) {
-            return Err(tr!("entry {number} does not match its hash", number));
+            return Err(tr!("audit-verify-hash-mismatch", number));
         }
         let rebuilt = Line::rebuild(&covered, &context, link.hash, stated);
         let expected = rebuilt.and_then(|line| serde_json::to_value(line).ok());
-        let expected = expected
-            .ok_or_else(|| tr!("entry {number} is damaged or of a later release", number))?;
+        let expected = expected.ok_or_else(|| tr!("audit-verify-undecodable", number))?;
         if let Some(field) = first_difference(&fields, &expected) {
-            return Err(tr!("the field {field} of entry {number} was altered", field, number));
+            return Err(tr!("audit-verify-field-altered", field, number));
         }
         self.verified += u64::from(is_new && previous.is_some());
         self.unverified += u64::from(is_new && previous.is_none());
@@ -197,20 +193,17 @@ impl Chain {
         if self.hashes.insert(number, hash).is_some_and(|other| other != hash) {
             // The chain continues from this entry.
             self.hashes.retain(|kept, _| *kept <= number);
-            return Err(tr!(
-                "entry {number} appears with two hashes, as after a restore from a backup",
-                number
-            ));
+            return Err(tr!("audit-verify-two-hashes", number));
         }
         // Entries that predate the chain are followed by entry 1.
         let start = (self.unverified > 0).then_some(0);
         match before.or(highest).or(start).map(|last| last.saturating_add(1)) {
             Some(from) if number > from => match number - 1 {
-                to if to == from => Err(tr!("entry {from} is missing", from)),
-                to => Err(tr!("entries {from} to {to} are missing", from, to)),
+                to if to == from => Err(tr!("audit-verify-entry-missing", from)),
+                to => Err(tr!("audit-verify-entries-missing", from, to)),
             },
             Some(next) if number < next && before.is_some() => {
-                Err(tr!("entry {number} is repeated or out of order", number))
+                Err(tr!("audit-verify-out-of-order", number))
             }
             _ => Ok(()),
         }
@@ -286,10 +279,7 @@ pub(super) fn run(options: &Options, args: &AuditVerifyArgs) -> Result<Answer, F
         }
     }
     if chain.without_proof > 0 {
-        problems.push(tr!(
-            "lines without the bytes that their hash covers, as earlier releases wrote them: {count}",
-            count = chain.without_proof
-        ));
+        problems.push(tr!("audit-verify-legacy-lines", count = chain.without_proof));
     }
     let ends = chain.hashes.first_key_value().zip(chain.hashes.last_key_value());
     match ends.filter(|_| problems.is_empty() && chain.verified > 0) {
@@ -302,12 +292,12 @@ pub(super) fn run(options: &Options, args: &AuditVerifyArgs) -> Result<Answer, F
         }
         None => Err(Failure::new(
             ErrorCode::AuditBroken,
-            tr!("the audit export failed verification"),
+            tr!("audit-verify-failed"),
             match problems.is_empty() {
-                true => tr!("it has no verifiable entries").to_owned(),
+                true => tr!("audit-verify-no-entries").to_owned(),
                 false => plain(&problems.join("; ")).into_owned(),
             },
-            tr!("keep these files, export the audit log to a new file, and compare the two"),
+            tr!("audit-verify-failed-remedy"),
         )),
     }
 }

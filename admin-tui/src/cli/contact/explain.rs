@@ -17,9 +17,7 @@ use crate::conversation::ClusterConnection;
 use crate::failure::{ErrorCode, Failure};
 use crate::labels;
 use crate::options::{Options, ReadArgs};
-use crate::output::{
-    Freshness, Printable, Table, ago, ahead, duration, left, one_of, plain, print, time,
-};
+use crate::output::{Freshness, Printable, Table, ago, ahead, duration, left, plain, print, time};
 
 pub(super) fn run(options: &Options, args: &ContactExplainArgs) -> Result<String, Failure> {
     let contact = &args.contact;
@@ -208,7 +206,7 @@ impl Next {
         let by_others = |text: &str| Self { kind: None, at_ms: None, text: text.into() };
         if let (Some(at), "queued" | "scheduled") = (why.next_review_ms, &*why.stage) {
             let (kind, text) = match &*why.stage {
-                "scheduled" => ("scheduled", tr!("its time comes, and it begins to wait").into()),
+                "scheduled" => ("scheduled", tr!("contact-next-scheduled").into()),
                 _ => review(at, why, live, queue),
             };
             return by_itself(kind, at, text);
@@ -218,22 +216,15 @@ impl Next {
                 (Some(with), Some(queue)) => by_itself(
                     "offer-timeout",
                     with.offered_ms.saturating_add(queue.offer_timeout_ms),
-                    tr!(
-                        "it goes back to its place, if {agent} has not answered",
-                        agent = with.agent
-                    ),
+                    tr!("contact-next-offer-timeout", agent = with.agent),
                 ),
-                _ => by_others(tr!("the agent answers or declines, or it goes back to its place")),
+                _ => by_others(tr!("contact-next-offered")),
             },
-            "accepted" => {
-                by_others(tr!("the front end connects the two, or it goes back to its place"))
-            }
-            "connected" | "held" => by_others(tr!("the agent or the customer ends it")),
-            "wrap-up" => by_others(tr!("the agent finishes, or wrap-up runs out")),
-            "stranded" => by_others(tr!(
-                "its front end comes back and it keeps its place, or the place is given up"
-            )),
-            _ => by_others(tr!("an agent becomes free, or the customer leaves")),
+            "accepted" => by_others(tr!("contact-next-accepted")),
+            "connected" | "held" => by_others(tr!("contact-next-connected")),
+            "wrap-up" => by_others(tr!("contact-next-wrap-up")),
+            "stranded" => by_others(tr!("contact-next-stranded")),
+            _ => by_others(tr!("contact-next-queued")),
         }
     }
 }
@@ -251,18 +242,18 @@ fn review(
         let next = (why.step as usize).saturating_add(1);
         if let Some(step) = queue.steps.get(next).filter(|step| is_after(step.after_ms)) {
             let agents = step_text(step);
-            return ("step", tr!("it reaches step {step}: {agents}", step = next + 1, agents));
+            return ("step", tr!("contact-next-step", step = next + 1, agents));
         }
         if let Some(stored::site_policy::Policy::LocalFirst(policy)) =
             queue.site_policy.as_ref().and_then(|policy| policy.policy.as_ref())
             && is_after(policy.spill_after_ms)
         {
-            return ("spill", tr!("agents of other sites may take it, too").into());
+            return ("spill", tr!("contact-next-spill").into());
         }
     }
     match why.past_offers.iter().find(|past| past.excluded_until_ms == Some(at)) {
-        Some(past) => ("cool-down", tr!("{agent} may be offered it again", agent = past.agent)),
-        None => ("preferred", tr!("it waits no longer for one agent alone").into()),
+        Some(past) => ("cool-down", tr!("contact-next-cool-down", agent = past.agent)),
+        None => ("preferred", tr!("contact-next-preferred-ends").into()),
     }
 }
 
@@ -272,21 +263,21 @@ fn step_text(step: &stored::Step) -> String {
     let skills = step.skills.iter().map(|needed| format!("{} {}", needed.skill, needed.level));
     let skills: Vec<_> = skills.collect();
     if !skills.is_empty() {
-        parts.push(tr!("skills {skills}", skills = skills.join(", ")));
+        parts.push(tr!("contact-step-skills", skills = skills.join(", ")));
     }
     if !step.sites.is_empty() {
-        parts.push(tr!("agents of {sites}", sites = step.sites.join(", ")));
+        parts.push(tr!("contact-step-sites", sites = step.sites.join(", ")));
     }
     if !step.extra_queues.is_empty() {
         let queues = step.extra_queues.join(", ");
-        parts.push(tr!("also agents who serve {queues}", queues));
+        parts.push(tr!("contact-step-queues", queues));
     }
     if step.head_start_ms > 0 {
         let head_start = duration(step.head_start_ms);
-        parts.push(tr!("{duration} ahead in the queue", duration = head_start));
+        parts.push(tr!("contact-step-head-start", duration = head_start));
     }
     match parts.is_empty() {
-        true => tr!("any agent of the queue").into(),
+        true => tr!("contact-step-any-agent").into(),
         false => parts.join("; "),
     }
 }
@@ -302,48 +293,44 @@ impl Printable for Story {
         let now_ms = self.freshness.now_ms;
         let Self { contact, queue, .. } = self;
         let stage = language::text(&self.stage);
-        line("", &tr!("contact {contact}: {stage} in {queue}", contact, stage, queue));
+        line("", &tr!("contact-explain-title", contact, stage, queue));
         if let Some(live) = &self.live {
             let ContactRow { channel, ingress, arrived_ms, .. } = live;
             let (priority, site) = (&live.priority, &live.site);
             let kind = tr!(
-                "{channel}, priority {priority}, at {site}, by {ingress}",
+                "contact-explain-origin",
                 channel = language::text(channel),
                 priority,
                 site,
                 ingress
             );
             line("  ", &kind);
-            line("  ", &tr!("arrived {when}", when = ago(*arrived_ms, now_ms)));
+            line("  ", &tr!("contact-explain-arrived", when = ago(*arrived_ms, now_ms)));
             line("  ", &position_text(*arrived_ms, self.effective_ms));
             match (live.ahead, &*self.stage) {
-                (Some(0), _) => line("  ", tr!("nobody waits in an earlier place")),
+                (Some(0), _) => line("  ", tr!("contact-explain-first-in-queue")),
                 (Some(ahead), _) => {
-                    let others = tr!(
-                        "{count} contact waits in an earlier place"
-                            | "{count} contacts wait in an earlier place",
-                        count = ahead
-                    );
+                    let others = tr!("contact-explain-ahead", count = ahead);
                     line("  ", &others);
                 }
                 (None, _) => {}
             }
             if live.orphaned {
-                line("  ", tr!("its agent or ingress is GONE in the middle of the conversation"));
+                line("  ", tr!("contact-explain-orphaned"));
             }
         }
         let (waited, step) = (duration(self.waited_ms), u64::from(self.step) + 1);
         let position = match self.steps {
-            0 => tr!("in this queue for {waited}, in step {step}", waited, step),
+            0 => tr!("contact-explain-waited", waited, step),
             steps => {
-                tr!("in this queue for {waited}, in step {step} of {steps}", waited, step, steps)
+                tr!("contact-explain-waited-steps", waited, step, steps)
             }
         };
         line("  ", &position);
         if let Some(With { token, agent, site, offered_ms, reason }) = &self.with {
             line("", "");
             let with = tr!(
-                "with {agent} at {site}, offered {when} (token {token})",
+                "contact-explain-with-agent",
                 agent,
                 site,
                 when = ago(*offered_ms, now_ms),
@@ -351,30 +338,30 @@ impl Printable for Story {
             );
             line("", &with);
             if let Some(reason) = reason {
-                line("  ", &tr!("because: {reason}", reason = reason.text));
+                line("  ", &tr!("contact-explain-reason", reason = reason.text));
             }
         }
         line("", "");
-        line("", tr!("next"));
+        line("", tr!("contact-explain-next"));
         match self.next.at_ms {
             Some(at) => line("  ", &format!("{}: {}", ahead(at, now_ms), self.next.text)),
             None => line("  ", &self.next.text),
         }
         if !self.excluded.is_empty() {
             let all = self.excluded.iter().map(|rule| u64::from(rule.agents)).sum();
-            let agents = one_of(all, "agent", "agents");
+            let agents = tr!("island-agent-count", count = all);
             line("", "");
-            line("", &tr!("why no agent has it, of {agents}", agents));
+            line("", &tr!("contact-explain-exclusions", agents));
             for Exclusion { rule, about, agents } in &self.excluded {
                 line("  ", &format!("{agents:>6} {}", labels::rule(rule, about)));
             }
         }
         if !self.past_offers.is_empty() {
             line("", "");
-            line("", tr!("offers that failed"));
+            line("", tr!("contact-explain-failed-offers"));
             for past in &self.past_offers {
                 let ended = tr!(
-                    "{agent}: {end} after {duration}",
+                    "contact-explain-past-offer",
                     agent = past.agent,
                     end = past.end_text,
                     duration = duration(past.ended_ms.saturating_sub(past.offered_ms))
@@ -382,10 +369,10 @@ impl Printable for Story {
                 line("  ", &format!("{}  {ended}", time(past.offered_ms)));
                 if let Some(until) = past.excluded_until_ms.filter(|until| *until > now_ms) {
                     let duration = duration(until - now_ms);
-                    line("    ", &tr!("not offered it again for another {duration}", duration));
+                    line("    ", &tr!("contact-explain-cool-down", duration));
                 }
                 if let Some(reason) = &past.reason {
-                    line("    ", &tr!("because: {reason}", reason = reason.text));
+                    line("    ", &tr!("contact-explain-reason", reason = reason.text));
                 }
             }
         }
@@ -406,14 +393,14 @@ impl Printable for Story {
 fn position_text(arrived_ms: u64, effective_ms: i64) -> String {
     let arrived = i64::try_from(arrived_ms).unwrap_or(i64::MAX);
     match u64::try_from(arrived.saturating_sub(effective_ms)) {
-        Ok(0) | Err(_) => tr!("its place is by its arrival").into(),
+        Ok(0) | Err(_) => tr!("contact-position-by-arrival").into(),
         // Strict priorities have a head start of ten years.
         Ok(earlier) if effective_ms < 0 || earlier >= acd::limits::HEAD_START_STRICT.0 => {
-            tr!("its place is before all without strict priority").into()
+            tr!("contact-position-strict-priority").into()
         }
         Ok(earlier) => {
             let duration = duration(earlier);
-            tr!("its place is as if it had arrived {duration} earlier", duration)
+            tr!("contact-position-head-start", duration)
         }
     }
 }
@@ -437,9 +424,9 @@ impl Over {
         if place.closed.is_none() && place.records.is_empty() {
             return Err(Failure::new(
                 ErrorCode::NotFound,
-                tr!("{contact} cannot be explained", contact),
-                tr!("it is not live, and the node that answered keeps no record of it"),
-                tr!("check the id; with --linearizable the node catches up before it answers"),
+                tr!("contact-explain-failed", contact),
+                tr!("contact-not-found-cause"),
+                tr!("contact-explain-failed-remedy"),
             ));
         }
         Ok(Self {
@@ -462,13 +449,10 @@ impl Printable for Over {
         };
         let contact = &self.contact;
         let mut text = match ended {
-            Some((at, outcome)) => tr!(
-                "contact {contact}: closed: {outcome}, {when}",
-                contact,
-                outcome,
-                when = ago(at, now_ms)
-            ),
-            None => tr!("contact {contact}: closed", contact),
+            Some((at, outcome)) => {
+                tr!("contact-explain-closed-outcome", contact, outcome, when = ago(at, now_ms))
+            }
+            None => tr!("contact-explain-closed", contact),
         };
         text += "\n\n";
         for record in &self.records {

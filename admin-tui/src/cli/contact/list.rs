@@ -134,13 +134,8 @@ impl Printable for ContactList {
         }
         let more = match self.next_skip {
             Some(skip) => {
-                tr!(
-                    "{shown} of {count} contact; more with --skip {skip}"
-                        | "{shown} of {count} contacts; more with --skip {skip}",
-                    count = self.total,
-                    shown = self.contacts.len(),
-                    skip
-                ) + "\n"
+                tr!("contact-list-more", count = self.total, shown = self.contacts.len(), skip)
+                    + "\n"
             }
             None => String::new(),
         };

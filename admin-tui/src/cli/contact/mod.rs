@@ -192,7 +192,7 @@ impl ContactRow {
     fn stage_text(&self) -> String {
         let stage = language::text(&self.stage);
         match self.orphaned {
-            true => format!("{stage}, {}", tr!("ORPHANED")),
+            true => format!("{stage}, {}", tr!("contact-orphaned-flag")),
             false => stage.into_owned(),
         }
     }

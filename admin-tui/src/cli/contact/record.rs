@@ -27,7 +27,7 @@ pub(super) fn repeats(said: &Amendment, record: &ClosedContact) -> bool {
 pub(super) fn later(said: &Amendment) -> String {
     let mut facts = Facts::default();
     if let Some(score) = said.csat {
-        facts.fact("customer's opinion", tr!("{score} of 100", score));
+        facts.fact("customer's opinion", tr!("contact-survey-score", score));
     }
     if let Some(number) = &said.passed_out {
         facts.fact("passed on to", number);
@@ -42,13 +42,13 @@ pub(super) fn later(said: &Amendment) -> String {
         facts.fact("recording", recording);
     }
     if let Some(notes) = &said.notes {
-        add_multiline_fact(&mut facts, tr!("notes"), notes);
+        add_multiline_fact(&mut facts, tr!("label-notes"), notes);
     }
     facts.text()
 }
 
 fn yes_or_no(holds: bool) -> &'static str {
-    if holds { tr!("yes") } else { tr!("no") }
+    if holds { tr!("word-yes") } else { tr!("word-no") }
 }
 
 #[derive(Debug, Serialize)]
@@ -82,13 +82,13 @@ pub(in crate::cli) fn add_multiline_fact(facts: &mut Facts, name: &str, text: &s
 /// Adds a contact's history, one event per line.
 pub(super) fn add_history_facts(facts: &mut Facts, way: &[Moment]) {
     for (after, what) in way.iter().map(Moment::line) {
-        add_translated_fact(facts, &tr!("after {duration}", duration = after), what);
+        add_translated_fact(facts, &tr!("duration-after", duration = after), what);
     }
 }
 
 pub(super) fn add_attribute_facts(facts: &mut Facts, attributes: &[Attribute]) {
     for Attribute { name, value } in attributes {
-        add_translated_fact(facts, &tr!("attribute {name}", name), value);
+        add_translated_fact(facts, &tr!("label-attribute", name), value);
     }
 }
 
@@ -156,18 +156,18 @@ impl Record {
             .fact("ingress", &contact.ingress);
         match (contact.answered_ms, &contact.agent) {
             (Some(answered), agent) => {
-                let agent = agent.as_deref().unwrap_or(tr!("somebody"));
+                let agent = agent.as_deref().unwrap_or(tr!("contact-unknown-agent"));
                 let waited = duration(answered.saturating_sub(contact.arrived_ms));
                 let by = match &contact.agent_site {
                     Some(site) => {
-                        tr!("by {agent} at {site} after {waited}", agent, site, waited)
+                        tr!("contact-answered-by-at-site", agent, site, waited)
                     }
-                    None => tr!("by {agent} after {waited}", agent, waited),
+                    None => tr!("contact-answered-by", agent, waited),
                 };
                 facts.fact("answered", by);
             }
             (None, _) => {
-                facts.fact("answered", tr!("no"));
+                facts.fact("answered", tr!("word-no"));
             }
         }
         facts.fact(
@@ -187,14 +187,14 @@ impl Record {
             }
         }
         if let Some(notes) = &contact.notes {
-            add_multiline_fact(&mut facts, tr!("notes"), notes);
+            add_multiline_fact(&mut facts, tr!("label-notes"), notes);
         }
         add_attribute_facts(&mut facts, &self.attributes);
         add_history_facts(&mut facts, &self.way);
         let after = duration(contact.closed_ms.saturating_sub(contact.arrived_ms));
         for agent in agents_in_wrap_up(&self.way) {
-            let what = tr!("{agent} still wraps up; reports count all of it", agent);
-            add_translated_fact(&mut facts, &tr!("after {duration}", duration = after), &what);
+            let what = tr!("contact-wrap-up-continues", agent);
+            add_translated_fact(&mut facts, &tr!("duration-after", duration = after), &what);
         }
         facts
     }
@@ -206,12 +206,12 @@ pub(super) fn ended(closed_ms: u64, now_ms: u64, outcome: &str) -> String {
 }
 
 pub(super) fn channel(channel: &str, priority: u32) -> String {
-    tr!("{channel}, priority {priority}", channel = language::text(channel), priority)
+    tr!("contact-channel-priority", channel = language::text(channel), priority)
 }
 
 /// Formats a contact's arrival time and site.
 pub(super) fn arrived(arrived_ms: u64, now_ms: u64, site: &str) -> String {
-    tr!("{when} at {site}", when = ago(arrived_ms, now_ms), site)
+    tr!("contact-arrived-at-site", when = ago(arrived_ms, now_ms), site)
 }
 
 #[cfg(test)]

@@ -49,9 +49,9 @@ pub(super) fn run(options: &Options, args: &ContactShowArgs) -> Result<String, F
     if shown.live.is_none() && shown.closed.is_none() && !has_records {
         return Err(Failure::new(
             ErrorCode::NotFound,
-            tr!("nothing is known of {contact}", contact),
-            tr!("it is not live, and the node that answered keeps no record of it"),
-            tr!("check the id"),
+            tr!("contact-not-found", contact),
+            tr!("contact-not-found-cause"),
+            tr!("contact-not-found-remedy"),
         ));
     }
     print(&shown, options.output)
@@ -136,7 +136,7 @@ impl Printable for ContactDetails {
                 facts.fact(
                     "with",
                     tr!(
-                        "{agent} at {site}, offered {when} (token {token})",
+                        "contact-show-with-agent",
                         agent = with.agent,
                         site = with.site,
                         when = ago(with.offered_ms, now_ms),
@@ -148,7 +148,7 @@ impl Printable for ContactDetails {
                 .fact("failed offers", live.failed_offers.to_string())
                 .fact("transfers", live.transfers.to_string());
             if let Some(notes) = &self.notes {
-                add_multiline_fact(&mut facts, tr!("notes"), notes);
+                add_multiline_fact(&mut facts, tr!("label-notes"), notes);
             }
             add_attribute_facts(&mut facts, &self.attributes);
             add_history_facts(&mut facts, &self.way);

@@ -67,7 +67,7 @@ pub(super) fn to_queue(
     let plan = ContactPlan::to_queue(freshness, live, Destination::of(queue)?, forecast.as_ref());
     let act = Act {
         obstacle: plan.obstacle(),
-        ask: Ask::YesOrNo(tr!("Move {contact} to {to}?", contact, to)),
+        ask: Ask::YesOrNo(tr!("contact-move-confirm", contact, to)),
         needs_reason: false,
         command,
     };
@@ -89,7 +89,7 @@ pub(super) fn remove(
     let plan = ContactPlan::remove(freshness, live, forecast.as_ref());
     let act = Act {
         obstacle: plan.obstacle(),
-        ask: Ask::YesOrNo(tr!("Turn {contact} away?", contact)),
+        ask: Ask::YesOrNo(tr!("contact-remove-confirm", contact)),
         needs_reason: true,
         command,
     };
@@ -107,9 +107,9 @@ fn find(
     let live = answer.live.ok_or_else(|| {
         Failure::new(
             ErrorCode::Precondition,
-            tr!("nothing can be done with {contact}", contact),
-            tr!("it is over"),
-            tr!("`quorumcall contact show {contact}` shows what became of it", contact),
+            tr!("contact-change-closed", contact),
+            tr!("contact-change-closed-cause"),
+            tr!("contact-change-closed-remedy", contact),
         )
     })?;
     let now_ms = freshness.now_ms;
@@ -129,7 +129,7 @@ struct Destination {
 
 impl Destination {
     fn of(queue: api::QueueStatus) -> Result<Self, Failure> {
-        let config = queue.config.ok_or_else(|| incomplete(tr!("has a queue without a name")))?;
+        let config = queue.config.ok_or_else(|| incomplete(tr!("response-queue-without-name")))?;
         Ok(Self {
             channels: config.channels().map(labels::channel).collect(),
             id: config.id,
@@ -166,7 +166,7 @@ impl ContactPlan {
     ) -> Self {
         let elsewhere = Precondition {
             holds: live.queue != to.id,
-            text: tr!("it is in {queue}", queue = live.queue),
+            text: tr!("contact-plan-current-queue", queue = live.queue),
         };
         let queue = &to.id;
         let kinds = [live.channel, live.waits_as];
@@ -175,8 +175,8 @@ impl ContactPlan {
         let takes = Precondition {
             holds: taken.is_some(),
             text: match taken {
-                Some(_) => tr!("{queue} takes its kind, {channel}", queue, channel),
-                None => tr!("{queue} does not take its kind, {channel}", queue, channel),
+                Some(_) => tr!("contact-plan-channel-accepted", queue, channel),
+                None => tr!("contact-plan-channel-rejected", queue, channel),
             },
         };
         let mut preconditions = vec![waits(&live), elsewhere, takes];
@@ -185,7 +185,7 @@ impl ContactPlan {
             match forecast.and_then(Forecast::refusal) {
                 Some("queue-closed") => preconditions.push(Precondition {
                     holds: false,
-                    text: tr!("the queue is closed, and turns such contacts away").into(),
+                    text: tr!("contact-plan-queue-closed").into(),
                 }),
                 _ => consequences.extend(preview_caveat(forecast)),
             }
@@ -206,10 +206,8 @@ impl ContactPlan {
     }
 
     fn remove(freshness: Freshness, live: ContactRow, forecast: Option<&Forecast>) -> Self {
-        let mut consequences = vec![
-            tr!("the customer is TURNED AWAY, and loses the place").to_owned(),
-            tr!("this cannot be undone").to_owned(),
-        ];
+        let mut consequences =
+            vec![tr!("contact-plan-rejected").to_owned(), tr!("plan-irreversible").to_owned()];
         consequences.extend(describe_withdrawn_offer(&live));
         let waits = waits(&live);
         if waits.holds {
@@ -232,17 +230,17 @@ impl ContactPlan {
 fn describe_move(fate: &Fate, to: &Destination) -> Vec<String> {
     let Destination { id, waiting, agents, .. } = to;
     let mut all = vec![
-        tr!("waits in {queue} with its own arrival", queue = fate.queue),
-        tr!("its steps begin anew").to_owned(),
+        tr!("contact-plan-keeps-arrival", queue = fate.queue),
+        tr!("contact-plan-steps-restart").to_owned(),
     ];
     all.push(match fate.queue == *id {
         true => {
-            tr!("waiting there: {waiting}, free agents: {free}", waiting, free = agents.free)
+            tr!("contact-plan-destination-load", waiting, free = agents.free)
         }
-        false => tr!("the queue is CLOSED now, and sends it there").into(),
+        false => tr!("contact-plan-closed-overflow").into(),
     });
     if matches!(&fate.state, Some(State::Stage(stage)) if stage == "offered") {
-        all.push(tr!("an agent is offered it at once").into());
+        all.push(tr!("contact-plan-offered-immediately").into());
     }
     all
 }
@@ -251,8 +249,8 @@ fn describe_move(fate: &Fate, to: &Destination) -> Vec<String> {
 fn closed(fate: &Fate, to: &Destination) -> Option<&'static str> {
     match fate.callback {
         _ if to.open || fate.queue != to.id => None,
-        true => Some(tr!("the queue is CLOSED now: the customer is called back when it opens")),
-        false => Some(tr!("the queue is CLOSED now: it waits there anyway")),
+        true => Some(tr!("contact-plan-closed-callback")),
+        false => Some(tr!("contact-plan-closed-waits")),
     }
 }
 
@@ -261,23 +259,23 @@ fn waits(live: &ContactRow) -> Precondition {
     let holds = !matches!(&*live.stage, "connected" | "held" | "wrap-up");
     let stage = language::text(&live.stage);
     let text = match holds {
-        true => tr!("nobody has answered it: it is {stage}", stage),
-        false => tr!("somebody has answered it: it is {stage}", stage),
+        true => tr!("contact-plan-unanswered", stage),
+        false => tr!("contact-plan-already-answered", stage),
     };
     Precondition { holds, text }
 }
 
 fn describe_withdrawn_offer(live: &ContactRow) -> Option<String> {
     let with = live.with.as_ref()?;
-    Some(tr!("the offer to {agent} is taken back", agent = with.agent))
+    Some(tr!("contact-plan-offer-withdrawn", agent = with.agent))
 }
 
 impl Plan for ContactPlan {
     fn name(&self) -> String {
         let contact = &self.contact;
         match &self.to {
-            Some(to) => tr!("move {contact} to {queue}", contact, queue = to.id),
-            None => tr!("remove {contact}", contact),
+            Some(to) => tr!("contact-plan-move-name", contact, queue = to.id),
+            None => tr!("contact-plan-remove-name", contact),
         }
     }
 
@@ -290,15 +288,12 @@ impl Plan for ContactPlan {
         let (queue, site) = (&now.queue, &now.site);
         let mut facts = Facts::default();
         let (channel, stage) = (language::text(channel), language::text(stage));
-        facts.fact(
-            "contact",
-            tr!("{channel}, {stage} in {queue}, at {site}", channel, stage, queue, site),
-        );
+        facts.fact("contact", tr!("contact-plan-summary", channel, stage, queue, site));
         if let Some(waited) = waited_ms {
             facts.fact("waited", duration(*waited));
         }
         let outline = outline(&self.preconditions, &self.consequences);
-        let plan = tr!("plan: {plan}", plan = self.name());
+        let plan = tr!("plan-title", plan = self.name());
         format!("{plan}\n{outline}\n{}\n{}", facts.text(), self.freshness.line())
     }
 

@@ -64,30 +64,30 @@ pub(super) fn agents_in_wrap_up(way: &[Moment]) -> Vec<&str> {
 /// Describes an event.
 fn text(what: &What) -> String {
     match what {
-        What::Enqueued(queue) => tr!("waits in {queue}", queue),
+        What::Enqueued(queue) => tr!("contact-event-queued", queue),
         What::Overflowed(moved) => {
-            tr!("goes to {queue}: {why}", queue = moved.to, why = cause(moved.cause()))
+            tr!("contact-event-overflowed", queue = moved.to, why = cause(moved.cause()))
         }
-        What::Transferred(to) => tr!("passed on to {queue}", queue = to),
-        What::Offered(Offered { agent, site }) => tr!("offered to {agent} at {site}", agent, site),
+        What::Transferred(to) => tr!("contact-event-transferred", queue = to),
+        What::Offered(Offered { agent, site }) => tr!("contact-event-offered", agent, site),
         What::OfferEnded(end) => {
             let (_, why) = labels::offer_end((*end).try_into().unwrap_or_default());
-            tr!("comes to nothing: {why}", why)
+            tr!("contact-event-offer-failed", why)
         }
-        What::Consulted(consult) => tr!("a colleague is asked: {consult}", consult),
+        What::Consulted(consult) => tr!("contact-event-consultation", consult),
         What::Conferred(consult) => {
-            tr!("the colleague talks with the customer, too: {consult}", consult)
+            tr!("contact-event-conference", consult)
         }
-        What::WrappedUp(agent) => tr!("{agent} has wrapped up", agent),
+        What::WrappedUp(agent) => tr!("contact-event-wrapped-up", agent),
         What::BecameCallback(why) => {
             let why = match *why {
-                0 => tr!("the customer asked for it"),
+                0 => tr!("contact-callback-requested"),
                 why => cause(why.try_into().unwrap_or_default()),
             };
-            tr!("is to be called back: {why}", why)
+            tr!("contact-event-callback", why)
         }
         What::LeftOut(count) | What::Shortened(Shortened { count, .. }) => {
-            tr!("and {count} more moment" | "and {count} more moments", count = *count)
+            tr!("contact-event-more", count = *count)
         }
         What::Plain(word) => plain((*word).try_into().unwrap_or_default()).to_owned(),
     }
@@ -95,31 +95,31 @@ fn text(what: &What) -> String {
 
 fn cause(cause: OverflowCause) -> &'static str {
     match cause {
-        OverflowCause::Closed => tr!("the queue was closed"),
-        OverflowCause::Full => tr!("the queue was full"),
-        OverflowCause::WaitedTooLong => tr!("it waited too long"),
-        OverflowCause::Moved => tr!("a supervisor moved it"),
-        OverflowCause::Deleted => tr!("the queue was deleted"),
-        OverflowCause::Drained => tr!("its site is being drained"),
-        OverflowCause::Unspecified => tr!("for a reason that this program does not know"),
+        OverflowCause::Closed => tr!("overflow-cause-closed"),
+        OverflowCause::Full => tr!("overflow-cause-full"),
+        OverflowCause::WaitedTooLong => tr!("overflow-cause-waited-too-long"),
+        OverflowCause::Moved => tr!("overflow-cause-moved"),
+        OverflowCause::Deleted => tr!("overflow-cause-deleted"),
+        OverflowCause::Drained => tr!("overflow-cause-drained"),
+        OverflowCause::Unspecified => tr!("overflow-cause-unknown"),
     }
 }
 
 fn plain(plain: Plain) -> &'static str {
     match plain {
-        Plain::Connected => tr!("answered"),
-        Plain::Held => tr!("on hold"),
-        Plain::Retrieved => tr!("off hold"),
-        Plain::HungUp => tr!("the customer ended the conversation"),
-        Plain::Ended => tr!("the agent ended the conversation"),
-        Plain::PassedOut => tr!("passed on to a number outside"),
-        Plain::Scheduled => tr!("the call back is put off"),
-        Plain::Stranded => tr!("its front end is gone"),
-        Plain::Resumed => tr!("its front end is back"),
-        Plain::Orphaned => tr!("agent or front end are gone"),
-        Plain::Adopted => tr!("they are back"),
-        Plain::WrapUp => tr!("the agent wraps up"),
-        Plain::Due => tr!("it is time to call back"),
-        Plain::Unspecified => tr!("something that this program does not know"),
+        Plain::Connected => tr!("word-answered"),
+        Plain::Held => tr!("contact-event-held"),
+        Plain::Retrieved => tr!("contact-event-retrieved"),
+        Plain::HungUp => tr!("contact-event-customer-ended"),
+        Plain::Ended => tr!("contact-event-agent-ended"),
+        Plain::PassedOut => tr!("contact-event-transferred-external"),
+        Plain::Scheduled => tr!("contact-event-callback-postponed"),
+        Plain::Stranded => tr!("contact-event-stranded"),
+        Plain::Resumed => tr!("contact-event-resumed"),
+        Plain::Orphaned => tr!("contact-event-orphaned"),
+        Plain::Adopted => tr!("contact-event-reconnected"),
+        Plain::WrapUp => tr!("contact-event-wrap-up"),
+        Plain::Due => tr!("contact-event-callback-due"),
+        Plain::Unspecified => tr!("contact-event-unknown"),
     }
 }

@@ -50,9 +50,9 @@ impl ContextVerb {
                     contexts.in_use = Some(args.name.clone());
                     Ok(Row { in_use: true, ..row })
                 })?;
-                let mut text = tr!("{name} is in use", name = row.name) + "\n";
+                let mut text = tr!("context-switched", name = row.name) + "\n";
                 if let Some(variable) = environment.overriding_variable() {
-                    text += &tr!("as long as {variable} is set, it takes precedence", variable);
+                    text += &tr!("context-variable-overrides", variable);
                     text.push('\n');
                 }
                 print(&Told { row, text }, options.output)
@@ -70,8 +70,8 @@ impl ContextVerb {
                     Ok(row)
                 })?;
                 let text = match row.in_use {
-                    true => tr!("{name} was removed; no context is in use now", name = row.name),
-                    false => tr!("{name} was removed", name = row.name),
+                    true => tr!("context-removed-current", name = row.name),
+                    false => tr!("context-removed", name = row.name),
                 };
                 print(&Told { row, text: text + "\n" }, options.output)
             }
@@ -86,43 +86,37 @@ fn add(
     name: &str,
 ) -> Result<String, Failure> {
     let refused = |why: String, remedy: &str| {
-        Failure::new(
-            ErrorCode::Precondition,
-            tr!("the context {name} was not added", name),
-            why,
-            remedy,
-        )
+        Failure::new(ErrorCode::Precondition, tr!("context-add-failed", name), why, remedy)
     };
     // A new context does not inherit the identity of the current context.
     let given = options.identity.clone().or_else(|| environment.identity.clone());
     let path = given.unwrap_or_else(identity_here);
     let identity = std::path::absolute(&path).map_err(|error| {
-        refused(format!("{}: {error}", path.display()), tr!("give its full path"))
+        refused(format!("{}: {error}", path.display()), tr!("context-identity-path-remedy"))
     })?;
     if identity.to_str().is_none() {
-        let why = tr!("the path of its identity is not UTF-8");
-        return Err(refused(why.into(), tr!("rename the file")));
+        let why = tr!("context-path-not-utf8");
+        return Err(refused(why.into(), tr!("context-path-not-utf8-remedy")));
     }
     Identity::load(&identity).map_err(|error| no_identity(&identity, &error))?;
     let endpoints = options.endpoints.clone();
     if endpoints.len() > ENDPOINTS_MAX {
-        let why = tr!("a context has at most {max} endpoints", max = ENDPOINTS_MAX);
-        return Err(refused(why, tr!("name some of them: the others are found by those")));
+        let why = tr!("context-too-many-endpoints", max = ENDPOINTS_MAX);
+        return Err(refused(why, tr!("context-too-many-endpoints-remedy")));
     }
     let row = store.change(|contexts| {
         if contexts.contexts.contains_key(name) {
-            let remedy =
-                tr!("choose another name, or `quorumcall context remove` the one there is");
-            return Err(refused(tr!("there is one of this name").into(), remedy));
+            let remedy = tr!("context-exists-remedy");
+            return Err(refused(tr!("context-exists").into(), remedy));
         }
         if contexts.contexts.len() >= CONTEXTS_MAX {
-            let why = tr!("there are {max}, which is the most", max = CONTEXTS_MAX);
-            return Err(refused(why, tr!("`quorumcall context remove` one that nobody needs")));
+            let why = tr!("context-limit-reached", max = CONTEXTS_MAX);
+            return Err(refused(why, tr!("context-limit-reached-remedy")));
         }
         contexts.contexts.insert(name.to_owned(), Context { identity, endpoints });
         Row::of(contexts, name)
     })?;
-    let text = tr!("{name} was added; `quorumcall context use {name}` makes it the default", name);
+    let text = tr!("context-added", name);
     print(&Told { row, text: text + "\n" }, options.output)
 }
 

@@ -60,14 +60,13 @@ struct ErasePlan {
 
 impl Plan for ErasePlan {
     fn name(&self) -> String {
-        tr!("erase {customer}", customer = self.customer)
+        tr!("customer-erase-plan-name", customer = self.customer)
     }
 
     fn text(&self) -> String {
         let Self { freshness, customer, contacts, recordings, consequences, .. } = self;
         let title = tr!(
-            "Erase {customer}: {contacts} contact, {recordings} of them recorded"
-                | "Erase {customer}: {contacts} contacts, {recordings} of them recorded",
+            "customer-erase-title",
             contacts = *contacts,
             customer = plain(customer),
             recordings
@@ -87,15 +86,8 @@ impl Plan for ErasePlan {
         let told = format!("{}: {}", plain(&self.name()), outcome.words());
         let list = match &self.listed_in {
             _ if !outcome.is_done() => return format!("{told}\n"),
-            Some(file) => tr!(
-                "{file} lists all who were erased; a restore asks for it",
-                file = file.display()
-            ),
-            None => tr!(
-                "keep what `quorumcall customer erased` prints outside the cluster; a restore asks \
-                 for it"
-            )
-            .to_owned(),
+            Some(file) => tr!("customer-erase-list-written", file = file.display()),
+            None => tr!("customer-erase-list-reminder").to_owned(),
         };
         format!("{told}\n{list}\n")
     }
@@ -122,7 +114,7 @@ pub(super) fn run(
     };
     let then = match is_unknown {
         true => super::no_records_advice(&alike),
-        false => tr!("reports keep their numbers, without these contacts behind them").to_owned(),
+        false => tr!("customer-erase-reports-kept").to_owned(),
     };
     // A customer without records may still be in backups, so that alone does not block erasure. But
     // a number in dialled form, or without the `+`, most likely means the recorded number with a
@@ -133,33 +125,23 @@ pub(super) fn run(
     let obstacle = (is_dialled && !alike.is_empty()).then(|| {
         Failure::new(
             ErrorCode::Precondition,
-            tr!("nobody was erased"),
+            tr!("customer-erase-failed"),
             then.clone(),
-            tr!("write the number with + and its country code"),
+            tr!("customer-erase-number-remedy"),
         )
     });
-    let mut consequences = vec![tr!("this CANNOT BE UNDONE").to_owned(), then];
+    let mut consequences = vec![tr!("plan-irreversible-emphatic").to_owned(), then];
     // If another node has the records, the erasure finds them there.
-    let lacking = records.incomplete.then(|| {
-        tr!("some records are missing or damaged: if no node has them, recordings that only they \
-             name are KEPT, and so are damaged files")
-    });
+    let lacking = records.incomplete.then(|| tr!("customer-erase-damaged-records"));
     consequences.extend(lacking.map(str::to_owned));
     let (callbacks, others): (Vec<_>, Vec<_>) =
         records.live.iter().partition(|it| is_pending_callback(it));
     consequences.extend(
-        named(&callbacks).map(|contacts| tr!("callbacks that are not made: {contacts}", contacts)),
+        named(&callbacks).map(|contacts| tr!("customer-erase-callbacks-cancelled", contacts)),
     );
-    consequences.extend(named(&others).map(|contacts| {
-        tr!("contacts that go on, and will be recorded without the customer: {contacts}", contacts)
-    }));
-    consequences.push(
-        tr!(
-            "backups still have them: `quorumcall customer erased` lists whom a restore is to leave \
-             out"
-        )
-        .to_owned(),
-    );
+    consequences
+        .extend(named(&others).map(|contacts| tr!("customer-erase-active-contacts", contacts)));
+    consequences.push(tr!("customer-erase-backups-remain").to_owned());
     let plan = ErasePlan {
         customer: customer.clone(),
         contacts: records.contacts.len(),
@@ -172,7 +154,7 @@ pub(super) fn run(
     };
     let proposal = Proposal {
         text: plan.text(),
-        ask: Ask::Name { name: customer.clone(), deed: tr!("erase them") },
+        ask: Ask::Name { name: customer.clone(), deed: tr!("customer-erase-confirm-action") },
         report: Report::planned(plan),
         obstacle,
         needs_reason: false,
@@ -192,11 +174,7 @@ pub(super) fn run(
         let failure = sent.failure(&report.plan);
         let Some(part) = part.filter(|_| failure.is_none()) else { return Ok(failure) };
         let kept = write_erasure_list(&conversation, part).map_err(|failure| Failure {
-            remedy: tr!(
-                "the customer is erased: write what `quorumcall customer erased` prints into a \
-                 file outside the cluster"
-            )
-            .into(),
+            remedy: tr!("customer-erase-list-failed-remedy").into(),
             ..failure
         });
         report.plan.listed_in = erased.clone().filter(|_| kept.is_ok());

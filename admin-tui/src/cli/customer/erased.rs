@@ -90,13 +90,9 @@ impl ErasureProof {
         let found = hashes.find_map(|hash| Some((hash, (*list.customers.get(&hash)?)?)));
         let (hash, index) = found.ok_or_else(|| {
             Failure::not_found(
-                &tr!("{customer} was not erased", customer = name),
-                tr!("no erased customer has this number or id"),
-                tr!(
-                    "write it as the front end does; `quorumcall customer show {customer}` lists \
-                     what is recorded",
-                    customer = name
-                ),
+                &tr!("customer-not-erased", customer = name),
+                tr!("customer-not-erased-cause"),
+                tr!("customer-not-erased-remedy", customer = name),
             )
         })?;
         let customer = hex(hash);
@@ -120,10 +116,10 @@ impl Printable for ErasureProof {
                 }
             }
             None if self.incomplete => {
-                facts.fact("erased", tr!("yes"));
+                facts.fact("erased", tr!("word-yes"));
             }
             None => {
-                facts.fact("erased", tr!("yes; the audit trail of that time is deleted"));
+                facts.fact("erased", tr!("customer-erased-audit-expired"));
             }
         }
         facts.fact("in the audit trail", format!("customer erase {}", self.customer));
@@ -158,7 +154,7 @@ pub(super) fn all(conversation: &ClusterConnection, args: ReadArgs) -> Result<Er
 }
 
 fn number(bytes: &[u8]) -> Result<u128, Failure> {
-    let bytes = bytes.try_into().map_err(|_| incomplete(tr!("has a hash that is none")))?;
+    let bytes = bytes.try_into().map_err(|_| incomplete(tr!("response-invalid-hash")))?;
     Ok(u128::from_be_bytes(bytes))
 }
 

@@ -64,9 +64,9 @@ pub(super) async fn until_over(
     let stop = Stop::listen().map_err(|error| {
         Failure::new(
             ErrorCode::System,
-            tr!("drill {drill} cannot be followed; it continues", drill),
-            tr!("the system gives this program no signals: {error}", error),
-            tr!("`quorumcall drill show {drill}` shows how far it is", drill),
+            tr!("drill-follow-failed", drill),
+            tr!("signal-handler-failed", error),
+            tr!("drill-follow-failed-remedy", drill),
         )
     })?;
     let mut said = String::new();
@@ -85,8 +85,7 @@ pub(super) async fn until_over(
                 longest = longest.max(now - answered);
                 answered = now;
                 let report = answer.drill.clone();
-                let report =
-                    report.ok_or_else(|| incomplete(tr!("does not describe the drill")))?;
+                let report = report.ok_or_else(|| incomplete(tr!("response-missing-drill")))?;
                 let told = DrillSummary::of(report, None)?;
                 if told.phase == "over" {
                     return Ok(Followed { answer, seen_ms: longest.as_millis() as u64 });
@@ -94,12 +93,12 @@ pub(super) async fn until_over(
                 progress(&told)
             }
             Err(ClientError::Unavailable { last, .. }) => {
-                tr!("no answer, asking again: {why}", why = plain(&received(&last)))
+                tr!("progress-no-response-retrying", why = plain(&received(&last)))
             }
             Err(error) => return Err(error.into()),
         };
         if line != said {
-            terminal.say(&tr!("drill {drill}: {line}", drill, line));
+            terminal.say(&tr!("drill-progress-line", drill, line));
             said = line;
         }
         tokio::select! {
@@ -117,40 +116,32 @@ fn progress(told: &DrillSummary) -> String {
     let times = &told.times;
     let site = &told.site;
     if let Some(at) = times.full_return_ms {
-        return tr!(
-            "{site} is in service again after {time}; counting on for a while",
-            site,
-            time = since(at)
-        );
+        return tr!("drill-progress-in-service", site, time = since(at));
     }
     if let Some(Aborted { by, why, .. }) = &told.aborted {
         let why = received(why);
-        return tr!("ABORTED by {by}: {why}; {site} comes back", by, why, site);
+        return tr!("drill-progress-aborted", by, why, site);
     }
     match (told.phase.as_str(), times.returning_ms, times.detected_ms, times.suspect_ms) {
         ("recovering", Some(at), ..) => {
-            tr!("{site} is back after {time}, and held", site, time = since(at))
+            tr!("drill-progress-reconnected", site, time = since(at))
         }
-        ("recovering", ..) => tr!("the failure is over, {site} comes back", site),
+        ("recovering", ..) => tr!("drill-progress-recovering", site),
         (_, _, Some(at), _) => {
-            tr!("{site} counts as lost since {time}", site, time = since(at))
+            tr!("drill-progress-lost", site, time = since(at))
         }
         (_, _, _, Some(at)) => {
-            tr!("{site} is not heard of since {time}", site, time = since(at))
+            tr!("drill-progress-unreachable", site, time = since(at))
         }
-        _ => tr!("{site} is cut off", site),
+        _ => tr!("drill-progress-partitioned", site),
     }
 }
 
 fn interrupted(drill: u64) -> Failure {
     Failure::new(
         ErrorCode::Interrupted,
-        tr!("drill {drill} continues and ends by itself; this program stopped following it", drill),
-        tr!("Ctrl-C or SIGTERM ends this program, not what belongs to the cluster"),
-        tr!(
-            "`quorumcall drill show {drill}` shows how far it is, `quorumcall drill abort {drill}` \
-             ends it",
-            drill
-        ),
+        tr!("drill-follow-interrupted", drill),
+        tr!("follow-interrupted-cause"),
+        tr!("drill-follow-interrupted-remedy", drill),
     )
 }

@@ -75,12 +75,12 @@ pub(super) fn verdict(goals: &[Goal], time: &str) -> [String; 2] {
     let words: Vec<_> = goals.iter().map(|goal| goal.words()).collect();
     let met: Vec<_> = goals.iter().filter(|goal| goal.met == Some(true)).collect();
     let verdict = match met.len() {
-        0 if goals.iter().any(|goal| goal.met.is_none()) => tr!("not yet").to_owned(),
-        0 => tr!("MISSED").to_owned(),
-        count if count == goals.len() => tr!("met").to_owned(),
+        0 if goals.iter().any(|goal| goal.met.is_none()) => tr!("drill-goal-pending").to_owned(),
+        0 => tr!("drill-goal-missed").to_owned(),
+        count if count == goals.len() => tr!("drill-goal-met").to_owned(),
         _ => {
             let profiles: Vec<_> = met.iter().filter_map(|goal| goal.profile).collect();
-            tr!("met for {profiles}", profiles = profiles.join(", "))
+            tr!("drill-goal-met-for", profiles = profiles.join(", "))
         }
     };
     [words.join(", "), verdict]

@@ -1,6 +1,6 @@
 //! Renders a drill report as localised Markdown.
 
-use language::{in_context, received, text, tr};
+use language::{received, text, tr};
 
 use super::Watched;
 use super::goals::verdict;
@@ -15,33 +15,33 @@ pub(super) fn markdown(drill: &DrillSummary) -> String {
         report.push('\n');
     };
     line(&match drill.island {
-        Some(_) => tr!("# Drill {drill}: partition of {site}", drill = drill.id, site = drill.site),
-        None => tr!("# Drill {drill}: loss of {site}", drill = drill.id, site = drill.site),
+        Some(_) => tr!("drill-report-title-partition", drill = drill.id, site = drill.site),
+        None => tr!("drill-report-title-loss", drill = drill.id, site = drill.site),
     });
     line("");
     line(&match &drill.objective {
-        Some(objective) => tr!("- Objective: {objective}", objective),
-        None => tr!("- Objective: none was said").to_owned(),
+        Some(objective) => tr!("drill-report-objective", objective),
+        None => tr!("drill-report-no-objective").to_owned(),
     });
     let nodes: Vec<String> = drill.nodes.iter().map(u64::to_string).collect();
     line(&tr!(
-        "- Scope: city {site}, nodes {nodes}, for {planned}",
+        "drill-report-scope",
         site = drill.site,
         nodes = nodes.join(", "),
         planned = duration(drill.duration_ms)
     ));
-    let reason = drill.reason.as_deref().unwrap_or(tr!("no reason was given"));
-    line(&tr!("- Run by: {who} ({reason})", who = drill.by, reason));
-    line(&tr!("- Would be aborted: {when}", when = stops(drill)));
-    line(&tr!("- State: {state}", state = drill.state_text()));
+    let reason = drill.reason.as_deref().unwrap_or(tr!("drill-report-no-reason"));
+    line(&tr!("drill-report-run-by", who = drill.by, reason));
+    line(&tr!("drill-report-abort-conditions", when = stops(drill)));
+    line(&tr!("drill-report-state", state = drill.state_text()));
     if let Some(Aborted { at_ms, by, why }) = &drill.aborted {
         let after = duration(at_ms.saturating_sub(drill.times.fault_ms));
-        line(&tr!("- **Aborted** after {after} by {by}: {why}", after, by, why = received(why)));
+        line(&tr!("drill-report-aborted", after, by, why = received(why)));
     }
     line("");
-    line(tr!("## Times"));
+    line(tr!("drill-report-timeline-heading"));
     line("");
-    line(tr!("| what | when | after the fault | goal | verdict |"));
+    line(tr!("drill-report-timeline-columns"));
     line("|---|---|---|---|---|");
     for (what, at, name) in milestones(&drill.times) {
         let [goal, verdict] = verdict(&drill.goals, name);
@@ -54,58 +54,53 @@ pub(super) fn markdown(drill: &DrillSummary) -> String {
         });
     }
     line("");
-    line(tr!("## Recovery"));
+    line(tr!("drill-report-recovery-heading"));
     line("");
     line(&tr!(
-        "- Seen by clients: nothing was committed for {still} at the longest (to 0.1 s), \
-         from {from}",
+        "drill-report-commit-stall",
         still = duration(drill.recovery.nothing_committed_ms),
         from = time(drill.recovery.nothing_committed_from_ms)
     ));
     if let Some(Leader { gap_ms, .. }) = &drill.times.leader {
         let gap = duration(*gap_ms);
-        line(&tr!("- Nobody could be heard for {gap}, before the new leader", gap));
+        line(&tr!("drill-report-leaderless", gap));
     }
     line(&describe_observed_outage(drill));
-    line(&tr!("- Acknowledged operations lost: {lost}", lost = lost(drill)));
+    line(&tr!("drill-report-operations-lost", lost = lost(drill)));
     line("");
-    line(tr!("## Work that moved"));
+    line(tr!("drill-report-impact-heading"));
     line("");
     let moved = &drill.moved;
-    line(&tr!("- Offers taken back: {offers}", offers = moved.taken_back));
+    line(&tr!("drill-report-offers-withdrawn", offers = moved.taken_back));
+    line(&tr!("drill-report-stranded", stranded = moved.stranded, resumed = moved.resumed));
+    line(&tr!("drill-report-orphaned", orphaned = moved.orphaned));
     line(&tr!(
-        "- Contacts without their front end: {stranded}, of which came back: {resumed}",
-        stranded = moved.stranded,
-        resumed = moved.resumed
-    ));
-    line(&tr!("- Conversations without agent or front end: {orphaned}", orphaned = moved.orphaned));
-    line(&tr!(
-        "- Agents unreachable: {agents}, log-ins in other cities meanwhile: {elsewhere}",
+        "drill-report-agents",
         agents = moved.agents_unreachable,
         elsewhere = moved.log_ins_elsewhere
     ));
     if let Some(island) = &drill.island {
         line("");
-        line(&tr!("## What {site} did alone", site = drill.site));
+        line(&tr!("drill-report-island-heading", site = drill.site));
         line("");
         for words in describe_island(drill, island) {
             line(&words);
         }
     }
     line("");
-    line(tr!("## Service"));
+    line(tr!("drill-report-service-heading"));
     line("");
-    line(tr!("| | offered | answered | in target | abandoned | service level | longest wait |"));
+    line(tr!("drill-report-service-columns"));
     line("|---|---|---|---|---|---|---|");
     let service = &drill.service;
-    line(&format_counters(in_context("drill: before"), &service.before));
-    line(&format_counters(in_context("drill: during"), &service.during));
-    line(&format_counters(in_context("drill: after"), &service.after));
+    line(&format_counters(tr!("drill-period-before"), &service.before));
+    line(&format_counters(tr!("drill-period-during"), &service.during));
+    line(&format_counters(tr!("drill-period-after"), &service.after));
     line("");
-    line(tr!("## Deviations"));
+    line(tr!("drill-report-deviations-heading"));
     line("");
     if drill.deviations.is_empty() {
-        line(tr!("none"));
+        line(tr!("word-none"));
     }
     for deviation in &drill.deviations {
         line(&format!("- {}", received(deviation)));
@@ -116,22 +111,13 @@ pub(super) fn markdown(drill: &DrillSummary) -> String {
 /// Describes the outage as observed by this terminal.
 fn describe_observed_outage(drill: &DrillSummary) -> String {
     if let Some(ms) = drill.recovery.seen_by_this_terminal_ms {
-        return tr!(
-            "- Seen by this terminal: no node of another city answered for {silent} at the longest",
-            silent = duration(ms)
-        );
+        return tr!("drill-report-observed-other-sites", silent = duration(ms));
     }
     let Some(Watched { from_ms, to_ms, silence_ms, .. }) = drill.watched else {
-        return tr!("- Seen by this terminal: it did not watch").to_owned();
+        return tr!("drill-report-not-observed").to_owned();
     };
     let [from, to] = [from_ms, to_ms].map(|at| duration(at.saturating_sub(drill.times.fault_ms)));
-    tr!(
-        "- Seen by this terminal: it watched from {from} to {to} after the fault, and no node answered it for \
-         {silent} at the longest",
-        from,
-        to,
-        silent = duration(silence_ms)
-    )
+    tr!("drill-report-observed-partly", from, to, silent = duration(silence_ms))
 }
 
 /// Describes what a partitioned site did in island mode.
@@ -139,39 +125,28 @@ fn describe_island(drill: &DrillSummary, island: &Island) -> Vec<String> {
     let mut all = Vec::new();
     for MergeRow { began_ms, at_ms, whole, closed, live, .. } in &island.given_back {
         let since = |at: u64| duration(at.saturating_sub(drill.times.fault_ms));
-        all.push(tr!(
-            "- It served its own callers from {from} after the fault on",
-            from = since(*began_ms)
-        ));
+        all.push(tr!("drill-report-island-began", from = since(*began_ms)));
         let (at, calls) = (since(*at_ms), closed + live);
         all.push(match whole {
-            true => tr!(
-                "- It had {calls} call, answered or not; the merge ended {at} after the fault"
-                    | "- It had {calls} calls, answered or not; the merge ended {at} after the fault",
-                calls,
-                at
-            ),
-            false => tr!("- It has handed back {calls} calls so far", calls),
+            true => tr!("drill-report-island-merged", calls, at),
+            false => tr!("drill-report-island-merging", calls),
         });
-        all.push(tr!("- Of these, {live} went on in the cluster", live));
+        all.push(tr!("drill-report-island-live", live));
     }
     if island.given_back.is_empty() {
-        all.push(tr!("- It has handed back nothing").into());
+        all.push(tr!("drill-report-island-not-merged").into());
     }
-    all.push(tr!(
-        "- Parted from their agent or front end for good: {parted}",
-        parted = island.parted
-    ));
+    all.push(tr!("drill-report-island-parted", parted = island.parted));
     all
 }
 
 fn stops(drill: &DrillSummary) -> String {
-    let mut all = vec![tr!("when another voter or city does not answer").to_owned()];
+    let mut all = vec![tr!("drill-abort-on-unreachable").to_owned()];
     if let Some(ms) = drill.abort_if.longest_wait_ms {
-        all.push(tr!("when somebody waits for longer than {wait}", wait = duration(ms)));
+        all.push(tr!("drill-abort-on-wait", wait = duration(ms)));
     }
     if let Some(level) = drill.abort_if.service_level_percent {
-        all.push(tr!("when fewer than {level} % are answered in target", level));
+        all.push(tr!("drill-abort-on-service-level", level));
     }
     all.join("; ")
 }
@@ -180,46 +155,46 @@ fn stops(drill: &DrillSummary) -> String {
 fn milestones(times: &Times) -> [(String, Option<u64>, &'static str); 10] {
     let (leader, led) = match &times.leader {
         Some(Leader { node, site, at_ms, .. }) => {
-            (tr!("another leader: node {node} ({site})", node, site), Some(*at_ms))
+            (tr!("drill-event-new-leader", node, site), Some(*at_ms))
         }
-        None => (tr!("another leader: none, the lead was elsewhere").into(), None),
+        None => (tr!("drill-event-leader-unchanged").into(), None),
     };
     let (moved, offered) = match &times.first_moved_offer {
         Some(MovedOffer { contact, at_ms }) => {
-            let what = tr!("first offer elsewhere of what agents there had: {contact}", contact);
+            let what = tr!("drill-event-first-reoffer-contact", contact);
             (what, Some(*at_ms))
         }
-        None => (tr!("first offer elsewhere of what agents there had").into(), None),
+        None => (tr!("drill-event-first-reoffer").into(), None),
     };
     [
-        (in_context("drill: fault").into(), Some(times.fault_ms), ""),
-        (tr!("not heard of").into(), times.suspect_ms, ""),
-        (tr!("detected: lost").into(), times.detected_ms, "detected_ms"),
+        (tr!("drill-event-fault").into(), Some(times.fault_ms), ""),
+        (tr!("drill-event-unreachable").into(), times.suspect_ms, ""),
+        (tr!("drill-event-declared-lost").into(), times.detected_ms, "detected_ms"),
         (leader, led, ""),
-        (tr!("first offer elsewhere").into(), times.first_offer_ms, "first_offer_ms"),
+        (tr!("drill-event-first-offer").into(), times.first_offer_ms, "first_offer_ms"),
         (moved, offered, ""),
-        (tr!("failure over").into(), times.failure_over_ms, ""),
-        (in_context("drill: back").into(), times.returning_ms, ""),
-        (tr!("full return: in service").into(), times.full_return_ms, ""),
-        (tr!("account closed").into(), times.closed_ms, ""),
+        (tr!("drill-event-fault-ended").into(), times.failure_over_ms, ""),
+        (tr!("drill-event-reconnected").into(), times.returning_ms, ""),
+        (tr!("drill-event-in-service").into(), times.full_return_ms, ""),
+        (tr!("drill-event-report-finalised").into(), times.closed_ms, ""),
     ]
 }
 
 fn lost(drill: &DrillSummary) -> String {
     let log =
-        |log: &Log| tr!("node {node}: {verdict}", node = log.node, verdict = text(log.verdict));
+        |log: &Log| tr!("drill-report-node-verdict", node = log.node, verdict = text(log.verdict));
     let logs: Vec<String> = drill.logs.iter().map(log).collect();
     let by = match logs.as_slice() {
         [] => String::new(),
         logs => {
             let logs = logs.join(", ");
-            format!(" ({})", tr!("entry at the fault in the cluster's log: {logs}", logs))
+            format!(" ({})", tr!("drill-report-log-comparison", logs))
         }
     };
     match drill.acknowledged_operations_lost {
         Some(0) => format!("0{by}"),
-        Some(least) => format!("{}{by}", tr!("AT LEAST {least}", least)),
-        None => format!("{}{by}", tr!("unknown")),
+        Some(least) => format!("{}{by}", tr!("drill-report-at-least", least)),
+        None => format!("{}{by}", tr!("word-unknown")),
     }
 }
 

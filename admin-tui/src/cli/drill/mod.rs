@@ -133,7 +133,7 @@ fn parse_drill_span(text: &str) -> Result<Millis, String> {
     let span = parse_span(text);
     span.ok()
         .filter(|span| (DRILL_MIN..=DRILL_MAX).contains(span))
-        .ok_or_else(|| tr!("write 10s to 1h").into())
+        .ok_or_else(|| tr!("drill-invalid-duration").into())
 }
 
 fn parse_rule(text: &str) -> Result<Rule, String> {
@@ -145,7 +145,7 @@ fn parse_rule(text: &str) -> Result<Rule, String> {
         }
         _ => None,
     };
-    rule.ok_or_else(|| tr!("write `longest-wait=60s` or `service-level=80%`").into())
+    rule.ok_or_else(|| tr!("drill-invalid-abort-rule").into())
 }
 
 /// Combines the rules. The last of each kind wins.
@@ -189,7 +189,7 @@ pub(crate) fn drill_report(
     drill: u64,
 ) -> Result<api::DrillReport, Failure> {
     let answer = conversation.read(api::GetDrillRequest { linearizable: false, drill })?;
-    answer.drill.ok_or_else(|| incomplete(tr!("does not describe the drill")))
+    answer.drill.ok_or_else(|| incomplete(tr!("response-missing-drill")))
 }
 
 /// What a console observed during a drill, based on the dashboard snapshots it received.
@@ -270,7 +270,7 @@ struct AbortResult {
 impl Printable for AbortResult {
     fn table(&self) -> String {
         let (drill, outcome) = (self.drill, self.outcome.words());
-        format!("{}\n", tr!("drill abort {drill}: {outcome}", drill, outcome))
+        format!("{}\n", tr!("drill-abort-outcome", drill, outcome))
     }
 }
 
@@ -284,28 +284,28 @@ fn abort(
     let conversation = ClusterConnection::open(options)?;
     let answer = conversation.read(api::GetDrillRequest { linearizable: true, drill: *drill })?;
     let now_ms = answer.freshness.as_ref().map_or(0, |freshness| freshness.now_ms);
-    let told = answer.drill.ok_or_else(|| incomplete(tr!("does not describe the drill")))?;
+    let told = answer.drill.ok_or_else(|| incomplete(tr!("response-missing-drill")))?;
     let told = DrillSummary::of(told, None)?;
     if told.phase != "failing" {
         return Err(Failure::new(
             ErrorCode::Precondition,
-            tr!("there is nothing to abort of drill {drill}; nothing was changed", drill),
-            tr!("its failure is over: it is {state}", state = told.state_text()),
-            tr!("`quorumcall drill show {drill}` tells how far it is", drill),
+            tr!("drill-abort-too-late", drill),
+            tr!("drill-abort-too-late-cause", state = told.state_text()),
+            tr!("drill-abort-too-late-remedy", drill),
         ));
     }
     let planned = AbortResult { drill: *drill, outcome: Outcome::planned() };
     let text = format!(
         "{}\n{}\n",
         tr!(
-            "drill {drill}: {site} is lost on purpose for another {time} at most.",
+            "drill-abort-plan-remaining",
             drill,
             site = told.site,
             time = duration(told.times.until_ms.saturating_sub(now_ms))
         ),
-        tr!("Its nodes come back within seconds; what was measured so far is kept.")
+        tr!("drill-abort-plan-effect")
     );
-    let ask = Ask::YesOrNo(tr!("Abort drill {drill}?", drill));
+    let ask = Ask::YesOrNo(tr!("drill-abort-confirm", drill));
     let proposal = Proposal { text, report: planned, obstacle: None, ask, needs_reason: true };
     let flow = Flow { options, consent, terminal, out };
     flow.carry_out(proposal, |abortion, reason, _| {
@@ -314,7 +314,7 @@ fn abort(
         let sent = Sent::command(&conversation, &command, Some(&why))?;
         abortion.outcome = sent.outcome();
         let look = format!("quorumcall drill show {drill}");
-        Ok(sent.committed(&tr!("whether drill {drill} was aborted", drill), &look).err())
+        Ok(sent.committed(&tr!("drill-abort-outcome-unknown", drill), &look).err())
     })
 }
 

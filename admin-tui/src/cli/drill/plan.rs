@@ -62,18 +62,18 @@ impl SiteLossPlan {
 
 impl Plan for SiteLossPlan {
     fn name(&self) -> String {
-        tr!("drill of {site}", site = self.site)
+        tr!("drill-plan-name", site = self.site)
     }
 
     fn obstacle(&self) -> Option<Failure> {
         let first = self.preconditions.iter().find(|p| !p.holds)?;
         let remedy = match self.impact.quorum.two_sites_warning() {
             Some(why) if !self.impact.quorum.kept => why,
-            _ => tr!("docs/drills.md says what a drill needs").into(),
+            _ => tr!("drill-unsafe-remedy").into(),
         };
         Some(Failure::new(
             ErrorCode::Precondition,
-            tr!("a drill of {site} could become an outage; nothing was changed", site = self.site),
+            tr!("drill-unsafe", site = self.site),
             plain(&first.text).into_owned(),
             remedy,
         ))
@@ -85,8 +85,8 @@ impl Plan for SiteLossPlan {
         let mut facts = Facts::default();
         self.impact.tell(&mut facts, ImpactScenario::WithoutSite);
         let title = match self.island {
-            true => tr!("plan: drill: cut {site} off for {time}", site, time),
-            false => tr!("plan: drill: lose {site} for {time}", site, time),
+            true => tr!("drill-plan-title-partition", site, time),
+            false => tr!("drill-plan-title-loss", site, time),
         };
         format!(
             "{title}\n{outline}\n{}\n{}\n{}",
@@ -105,7 +105,7 @@ impl Plan for SiteLossPlan {
     }
 
     fn doubt(&self) -> String {
-        tr!("whether the drill of {site} has begun", site = self.site)
+        tr!("drill-start-outcome-unknown", site = self.site)
     }
 }
 
@@ -123,32 +123,32 @@ fn preconditions(
         let state = labels::site_state(site.state.as_ref());
         let state = if site.silent { "silent" } else { state };
         let is_unwell = state != "active";
-        is_unwell.then(|| tr!("{site} is {state}", site = site.id, state = fixed(state)))
+        is_unwell.then(|| tr!("site-is-in-state", site = site.id, state = fixed(state)))
     });
     let leaving = cluster.nodes.iter().find(|node| node.leaving).map(|node| node.node);
     let load = match impact.overload() {
-        None => so(true, tr!("the remaining agents can do the work"), String::new()),
+        None => so(true, tr!("drill-check-capacity"), String::new()),
         Some(overload) => {
             let (holds, loads) = (args.accept_load || !overload.involves_site, overload.summary);
             let text = match (holds, args.accept_load) {
-                (false, _) => tr!("OVERLOAD at the other sites (--accept-load): {loads}", loads),
-                (true, true) => tr!("OVERLOAD accepted: {loads}", loads),
-                (true, false) => tr!("OVERLOAD with or without the drill: {loads}", loads),
+                (false, _) => tr!("drill-check-overload", loads),
+                (true, true) => tr!("drill-check-overload-accepted", loads),
+                (true, false) => tr!("drill-check-overload-existing", loads),
             };
             Precondition { holds, text }
         }
     };
     vec![
-        so(running.is_none(), tr!("no drill is running"), {
-            tr!("drill {drill} is running", drill = running.unwrap_or_default())
+        so(running.is_none(), tr!("drill-check-none-running"), {
+            tr!("drill-check-already-running", drill = running.unwrap_or_default())
         }),
-        so(unwell.is_none(), tr!("all cities are in service"), unwell.unwrap_or_default()),
-        so(leaving.is_none(), tr!("no node is being retired"), {
-            tr!("node {node} is being retired", node = leaving.unwrap_or_default())
+        so(unwell.is_none(), tr!("drill-check-sites-in-service"), unwell.unwrap_or_default()),
+        so(leaving.is_none(), tr!("drill-check-no-retirement"), {
+            tr!("rejection-node-leaving", node = leaving.unwrap_or_default())
         }),
         Precondition {
             holds: impact.quorum.kept,
-            text: tr!("quorum {state}", state = impact.quorum.words()),
+            text: tr!("plan-check-quorum", state = impact.quorum.words()),
         },
         load,
     ]
@@ -165,24 +165,13 @@ pub(super) fn island_precondition(
     Some(match told.after_ms {
         Some(ms) if ms >= span => Precondition {
             holds: false,
-            text: tr!(
-                "{site} serves its own callers only after {time}, when the drill is over",
-                site,
-                time = duration(ms)
-            ),
+            text: tr!("drill-check-island-too-late", site, time = duration(ms)),
         },
         Some(ms) => Precondition {
             holds: true,
-            text: tr!(
-                "{site} serves its own callers after {time} without the others",
-                site,
-                time = duration(ms)
-            ),
+            text: tr!("drill-check-island-delay", site, time = duration(ms)),
         },
-        None => Precondition {
-            holds: false,
-            text: tr!("{site} would serve nobody: `island` is not set for it", site),
-        },
+        None => Precondition { holds: false, text: tr!("drill-check-island-disabled", site) },
     })
 }
 
@@ -196,52 +185,38 @@ fn consequences(
     let time = duration(span.0);
     let mut all = match args.island {
         true => vec![
-            tr!("its nodes and gateways REACH NO OTHER SITE for {time}", time),
-            tr!("trunks between the PBXs stay up, so cross-site conversations continue").into(),
-            tr!("it serves its own callers alone, and then hands them back").into(),
+            tr!("drill-effect-partition", time),
+            tr!("drill-effect-trunks").into(),
+            tr!("drill-effect-island").into(),
         ],
-        false => vec![tr!(
-            "its nodes SERVE NOBODY and talk to nobody for {time}, then come back by themselves",
-            time
-        )],
+        false => vec![tr!("drill-effect-loss", time)],
     };
     if impact.quorum.leader_site.as_deref() == Some(site) {
-        let leader =
-            tr!("the leader is there: another city elects one; until then nothing is written");
+        let leader = tr!("drill-effect-election");
         all.push(leader.into());
     }
     all.push(impact.describe_unreachable());
-    let offers = tr!(
-        "{offered} offer goes back to its place" | "{offered} offers go back to their places",
-        offered = impact.offered
-    );
-    let conversations = tr!(
-        "{talking} conversation goes on if its talk path is up"
-            | "{talking} conversations go on if their talk path is up",
-        talking = impact.talking
-    );
+    let offers = tr!("drill-effect-offers", offered = impact.offered);
+    let conversations = tr!("drill-effect-conversations", talking = impact.talking);
     all.push(format!("{offers}; {conversations}"));
     all.extend(loss.and_then(Forecast::describe_stranded));
     all.extend(preview_caveat(loss));
-    all.push(tr!("load of the remaining agents: {load}", load = load(impact.load_then)));
-    all.push(tr!("it is aborted when another voter or city does not answer").into());
+    all.push(tr!("drill-effect-load", load = load(impact.load_then)));
+    all.push(tr!("drill-effect-abort-unreachable").into());
     for rule in &args.abort_if {
         all.push(match rule {
             Rule::LongestWait(Millis(ms)) => {
-                tr!("it is aborted when somebody has been waiting for {time}", time = duration(*ms))
+                tr!("drill-effect-abort-wait", time = duration(*ms))
             }
-            Rule::ServiceLevel(percent) => tr!(
-                "it is aborted when fewer than {percent} % are answered in target, of 20 at least",
-                percent
-            ),
+            Rule::ServiceLevel(percent) => tr!("drill-effect-abort-service-level", percent),
         });
     }
     all.push(match impact.return_after_ms {
         Some(ms) => {
-            tr!("the city is in service again {time} after it is back", time = duration(ms))
+            tr!("drill-effect-automatic-return", time = duration(ms))
         }
         None => {
-            tr!("afterwards it takes `quorumcall site return {site}`: it returns by hand", site)
+            tr!("drill-effect-manual-return", site)
         }
     });
     all

@@ -176,7 +176,7 @@ impl Report {
     /// Builds a report from a response. `seen_ms` is the longest outage measured by this process.
     pub(super) fn of(answer: api::GetDrillResponse, seen_ms: Option<u64>) -> Result<Self, Failure> {
         let freshness = Freshness::of(answer.freshness)?;
-        let drill = answer.drill.ok_or_else(|| incomplete(tr!("does not describe the drill")))?;
+        let drill = answer.drill.ok_or_else(|| incomplete(tr!("response-missing-drill")))?;
         Ok(Self { freshness, drill: DrillSummary::of(drill, seen_ms)? })
     }
 }
@@ -184,11 +184,11 @@ impl Report {
 impl DrillSummary {
     pub(super) fn of(report: api::DrillReport, seen_ms: Option<u64>) -> Result<Self, Failure> {
         let api::DrillReport { drill, phase, deviations, islands } = report;
-        let drill = drill.ok_or_else(|| incomplete(tr!("does not say what was measured")))?;
-        let plan = drill.plan.ok_or_else(|| incomplete(tr!("does not say what is rehearsed")))?;
+        let drill = drill.ok_or_else(|| incomplete(tr!("response-missing-drill-results")))?;
+        let plan = drill.plan.ok_or_else(|| incomplete(tr!("response-missing-drill-scenario")))?;
         let Some(stored::drill_plan::Scenario::SiteLoss(stored::SiteLoss { site })) = plan.scenario
         else {
-            return Err(incomplete(tr!("has a drill that this program does not know")));
+            return Err(incomplete(tr!("response-unknown-drill-type")));
         };
         let stop = plan.stop.unwrap_or_default();
         let logs: Vec<Log> = drill.logs.iter().map(Log::of).collect();

@@ -50,12 +50,7 @@ impl Printable for Run {
         match (&self.drill, self.id) {
             (Some(drill), _) => markdown::markdown(drill),
             (None, Some(id)) => {
-                let begun = tr!(
-                    "drill {id} of {site}: begun. It ends by itself; `quorumcall drill show {id}` \
-                     reports",
-                    id,
-                    site = self.plan.site
-                );
+                let begun = tr!("drill-started", id, site = self.plan.site);
                 format!("{begun}\n")
             }
             (None, None) => format!("{}: {}\n", self.plan.name(), self.outcome.words()),
@@ -75,11 +70,11 @@ impl DrillObjective {
         let (mut duration, mut objective) = (args.duration, args.objective.clone());
         if !args.consent.yes && !args.consent.dry_run {
             if duration.is_none() {
-                let question = tr!("For how long, from 10s to 1h? Without an answer for 2m:");
+                let question = tr!("drill-duration-prompt");
                 duration = answer(terminal, question, parse_drill_span)?;
             }
             if objective.is_none() {
-                let question = tr!("What should the drill show? Its report begins with that:");
+                let question = tr!("drill-objective-prompt");
                 objective = answer(terminal, question, parse_reason)?;
             }
         }
@@ -125,7 +120,7 @@ pub(super) fn run_site_loss(
             .ask(|client| async move { Ok::<_, Failure>(client.islands(ANSWER_WITHIN).await) })?;
         plan.preconditions.extend(island_precondition(site.as_str(), aim.duration, told));
     }
-    let stale = stale(&tr!("site {site}", site), plan.revision, args.expected);
+    let stale = stale(&tr!("site-named", site), plan.revision, args.expected);
     let is_here = options.visit.is_some() && plan.freshness.site == site.as_str();
     let cuts_off = || is_here.then(|| check_operator_lockout(&conversation, &cluster, site))?;
     let obstacle = stale.or_else(|| plan.obstacle()).or_else(cuts_off);
@@ -135,8 +130,8 @@ pub(super) fn run_site_loss(
         ask: Ask::Name {
             name: site.to_string(),
             deed: match args.island {
-                true => tr!("cut it off for the drill"),
-                false => tr!("lose it for the drill"),
+                true => tr!("drill-confirm-partition"),
+                false => tr!("drill-confirm-loss"),
             },
         },
         needs_reason: true,
@@ -199,9 +194,9 @@ fn check_operator_lockout(
     answer.is_err().then(|| {
         Failure::new(
             ErrorCode::Precondition,
-            tr!("the drill was not started"),
-            tr!("you are logged in by SSH at {site}, and would be cut off yourself", site),
-            tr!("log in at another city, and start it there"),
+            tr!("drill-not-started"),
+            tr!("drill-own-site-cause", site),
+            tr!("drill-own-site-remedy"),
         )
     })
 }
@@ -226,31 +221,16 @@ fn failure_of(drill: &DrillSummary, number: u64) -> Option<Failure> {
     let aborted = drill.aborted.as_ref().map(|aborted| {
         Failure::new(
             ErrorCode::DrillAborted,
-            tr!("drill {drill} ended before its time; its city is called back", drill = number),
+            tr!("drill-aborted", drill = number),
             plain(&format!("{}: {}", aborted.by, received(&aborted.why))).into_owned(),
-            tr!(
-                "see what it was, then rehearse again: `quorumcall drill show {drill}`",
-                drill = number
-            ),
+            tr!("drill-aborted-remedy", drill = number),
         )
     });
     // Lost operations are worse than an abort.
     let lost = drill.acknowledged_operations_lost.filter(|lost| *lost > 0).map(|lost| {
-        let what = tr!(
-            "after drill {drill} the cluster does not have all that was acknowledged",
-            drill = number
-        );
-        let why = tr!(
-            "{count} node of {site} had applied an entry where the log has another one, or none"
-                | "{count} nodes of {site} had applied an entry where the log has another one, or none",
-            count = lost,
-            site = drill.site
-        );
-        let remedy = tr!(
-            "this must not happen: keep the folders and journals of these nodes, and report it with \
-             `quorumcall drill show {drill}`",
-            drill = number
-        );
+        let what = tr!("drill-data-lost", drill = number);
+        let why = tr!("drill-data-lost-cause", count = lost, site = drill.site);
+        let remedy = tr!("drill-data-lost-remedy", drill = number);
         Failure::new(ErrorCode::DrillLost, what, why, remedy)
     });
     lost.or(aborted).or_else(|| missing_island(drill, number))
@@ -262,9 +242,9 @@ fn missing_island(drill: &DrillSummary, number: u64) -> Option<Failure> {
     (island.given_back.is_empty() && drill.times.full_return_ms.is_some()).then(|| {
         Failure::new(
             ErrorCode::DrillNoIsland,
-            tr!("drill {drill} failed", drill = number),
-            tr!("{site} started no island, so its callers were not served", site = drill.site),
-            tr!("check that the site's connector is running, then repeat the drill"),
+            tr!("drill-failed", drill = number),
+            tr!("drill-no-island-cause", site = drill.site),
+            tr!("drill-no-island-remedy"),
         )
     })
 }

@@ -99,7 +99,7 @@ impl SearchHit {
         let found = found.in_state(if queue.open { "open" } else { "closed" });
         Some(match queue.opens_ms.or(queue.closed_until_ms).filter(|_| !queue.open) {
             Some(until) => {
-                Self { state_text: tr!("closed until {time}", time = time(until)), ..found }
+                Self { state_text: tr!("queue-closed-until", time = time(until)), ..found }
             }
             None => found,
         })

@@ -146,7 +146,7 @@ fn contacts(
     let mut found = Records::read(conversation, request, FOUND_MAX as usize, clock)?.found();
     // Nodes of earlier releases ignore `arrived_before_ms`.
     found.found.retain(|hit| time.is_none_or(|time| hit.arrived_ms < Some(time.to_ms)));
-    let more = || tr!("There may be more: a day or more digits narrow it down.").to_owned();
+    let more = || tr!("find-more-results").to_owned();
     let lines = [may_lack(found.incomplete).map(str::to_owned), found.more.then(more)];
     let lines: Vec<_> = lines.into_iter().flatten().collect();
     found.warning = (!lines.is_empty()).then(|| lines.join("\n"));

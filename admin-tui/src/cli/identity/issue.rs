@@ -46,13 +46,7 @@ impl Printable for Issued {
     fn table(&self) -> String {
         let Self { principal, serial, expires_ms, file, roles: _ } = self;
         let expires = time(*expires_ms);
-        tr!(
-            "{file}: {principal}, certificate {serial}, expires {expires}",
-            file,
-            principal,
-            serial,
-            expires
-        ) + "\n"
+        tr!("identity-issued", file, principal, serial, expires) + "\n"
     }
 }
 
@@ -119,12 +113,8 @@ fn issue_failure(key: NewKey, error: &ClientError) -> Failure {
         };
     }
     let remedy = match error {
-        ClientError::Refused { .. } => tr!(
-            "`quorumcall explain authority-elsewhere` says what to do; then run the same command \
-             again: it continues with the key in {pending}",
-            pending
-        ),
-        _ => tr!("run the same command again: it continues with the key in {pending}", pending),
+        ClientError::Refused { .. } => tr!("identity-ca-elsewhere-remedy", pending),
+        _ => tr!("identity-issue-retry-remedy", pending),
     };
     // Do not set `Failure::request`: the console would look it up and report success although the
     // identity has not been written.
@@ -137,10 +127,7 @@ fn issue_failure(key: NewKey, error: &ClientError) -> Failure {
 
 /// Appends to `remedy` the command that shows whether the request was executed.
 fn with_trace_hint(remedy: &str, request: RequestId) -> String {
-    let trail = tr!(
-        "`quorumcall audit list --request {request}` names it once it is done",
-        request = hex(request)
-    );
+    let trail = tr!("identity-issue-audit-hint", request = hex(request));
     format!("{remedy}; {trail}")
 }
 
@@ -196,19 +183,10 @@ impl Printable for New {
 /// Prints any follow-up steps for the operator.
 fn print_next_steps(issued: &Issued, key: &NewKey, terminal: &mut dyn Terminal) {
     if key.is_ed25519() {
-        terminal.say(&tr!(
-            "the key in {file} is Ed25519, because nodes of the first release sign no other: gRPC \
-             for Python, C++, Ruby and PHP cannot use it. Rotate the identity after the upgrade if \
-             it is for one of them",
-            file = issued.file
-        ));
+        terminal.say(&tr!("identity-ed25519-warning", file = issued.file));
     }
     if issued.roles.is_empty() {
-        terminal.say(&tr!(
-            "{name} has no role yet, so this identity permits nothing yet. Give it one: a \
-             [[principal]] with id = \"{name}\" and roles in centre.toml, then `quorumcall apply -f centre.toml`",
-            name = issued.principal
-        ));
+        terminal.say(&tr!("identity-no-role-warning", name = issued.principal));
     }
 }
 
@@ -240,15 +218,10 @@ impl IssuePlan {
 impl Printable for IssuePlan {
     fn table(&self) -> String {
         let roles = match self.roles[..] {
-            [] => tr!("none yet: it permits nothing").into(),
+            [] => tr!("identity-roles-none").into(),
             _ => format_roles(&self.roles),
         };
-        let plan = tr!(
-            "an identity of {principal} for {days} day"
-                | "an identity of {principal} for {days} days",
-            days = self.days,
-            principal = self.principal
-        );
+        let plan = tr!("identity-issue-plan", days = self.days, principal = self.principal);
         let mut facts = Facts::default();
         facts.fact("plan", plan).fact("roles", roles).fact("new identity", &self.file);
         for certificate in &self.certificates {
@@ -281,9 +254,9 @@ impl RotationPlan {
             facts.fact("revokes", certificate.text());
         }
         if self.unlisted {
-            facts.fact("revokes", tr!("all certificates that are not listed"));
+            facts.fact("revokes", tr!("identity-revoke-unlisted"));
         }
-        facts.fact("then", tr!("connections that use them end at once; this cannot be undone"));
+        facts.fact("then", tr!("identity-revoke-effect"));
         facts.text()
     }
 }
@@ -301,7 +274,7 @@ struct RotationReport {
 impl Printable for RotationReport {
     fn table(&self) -> String {
         let issued = self.issued.as_ref().map(Issued::table).unwrap_or_default();
-        let others = tr!("its other certificates: {outcome}", outcome = self.outcome.words());
+        let others = tr!("identity-rotate-others-outcome", outcome = self.outcome.words());
         format!("{issued}{others}\n")
     }
 }
@@ -325,10 +298,7 @@ pub(super) fn rotate(
     let proposal = Proposal {
         text: plan.text(),
         obstacle: None,
-        ask: Ask::YesOrNo(tr!(
-            "revoke all other certificates of {principal}?",
-            principal = plan.principal
-        )),
+        ask: Ask::YesOrNo(tr!("identity-rotate-confirm", principal = plan.principal)),
         needs_reason: true,
         report: RotationReport { plan, issued: None, outcome: Outcome::planned() },
     };
@@ -370,13 +340,12 @@ fn revocation_failure(
     failure: Failure,
     request: RequestId,
 ) -> Failure {
-    let what = tr!("{file} is written, but the others may still be valid", file = issued.file);
+    let what = tr!("identity-rotate-incomplete", file = issued.file);
     if !key.is_resumable() {
         return Failure { what, ..failure };
     }
     let remedy = tr!(
-        "run the same command again, with `--identity {file}` if it is your own: it continues \
-         where it stopped (and forgets {pending})",
+        "identity-rotate-incomplete-remedy",
         file = issued.file,
         pending = key.pending().display()
     );
@@ -409,9 +378,9 @@ fn check_plan_current(
     }
     Err(Failure::new(
         ErrorCode::StalePlan,
-        tr!("{file} is written, and nothing was revoked", file = made.issued.file),
-        tr!("other certificates of the name were issued or revoked after the plan was made"),
-        tr!("look again: `quorumcall identity list`, then run the same command again"),
+        tr!("identity-rotate-stale", file = made.issued.file),
+        tr!("identity-rotate-stale-cause"),
+        tr!("identity-rotate-stale-remedy"),
     ))
 }
 
@@ -428,7 +397,7 @@ fn revoke_other_certificates(
     reason: Option<&Label>,
 ) -> Result<Sent, Failure> {
     let serial = <[u8; 16]>::try_from(&*made.certificate.serial);
-    let serial = serial.map_err(|_| incomplete(tr!("does not say the certificate's number")))?;
+    let serial = serial.map_err(|_| incomplete(tr!("response-missing-certificate-serial")))?;
     let command = Command::Identity(IdentityCommand::Issue {
         principal: args.new.principal.clone(),
         serial: u128::from_be_bytes(serial),
@@ -464,29 +433,21 @@ impl From<NewKeyError> for Failure {
         let why = received(&plain(&error.to_string())).into_owned();
         let (code, remedy) = match &error {
             NewKeyError::Exists { .. } => {
-                (ErrorCode::Precondition, tr!("choose another file, or give --replace").into())
+                (ErrorCode::Precondition, tr!("identity-file-exists-remedy").into())
             }
-            NewKeyError::OtherPending { path } => (
-                ErrorCode::Precondition,
-                tr!(
-                    "run the command that began it again, or remove {file} if nobody needs that \
-                     certificate; `quorumcall identity list` shows whether it is listed",
-                    file = path.display()
-                ),
-            ),
-            NewKeyError::File { .. } => (
-                ErrorCode::System,
-                tr!("see whether the folder is there and can be written").into(),
-            ),
+            NewKeyError::OtherPending { path } => {
+                (ErrorCode::Precondition, tr!("identity-pending-key-remedy", file = path.display()))
+            }
+            NewKeyError::File { .. } => {
+                (ErrorCode::System, tr!("identity-directory-remedy").into())
+            }
             NewKeyError::Crypto { .. } => {
-                (ErrorCode::System, tr!("report this with the command that led to it").into())
+                (ErrorCode::System, tr!("error-report-bug-remedy").into())
             }
-            NewKeyError::BadAnswer { .. } => (
-                ErrorCode::NodeFailed,
-                tr!("see whom you asked: `quorumcall cluster status`, and the log of the node")
-                    .into(),
-            ),
+            NewKeyError::BadAnswer { .. } => {
+                (ErrorCode::NodeFailed, tr!("identity-bad-certificate-remedy").into())
+            }
         };
-        Self::new(code, tr!("no identity was written"), why, remedy)
+        Self::new(code, tr!("identity-not-written"), why, remedy)
     }
 }

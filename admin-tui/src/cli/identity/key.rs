@@ -165,16 +165,8 @@ fn add(
         expires_ms: expires.map(|expires| expires.0),
     };
     let consequence = match &grant.days {
-        None => tr!(
-            "whoever has the key comes in over HTTP as {principal}, until it is revoked",
-            principal
-        ),
-        Some(days) => tr!(
-            "whoever has the key comes in over HTTP as {principal}, for {days} day"
-                | "whoever has the key comes in over HTTP as {principal}, for {days} days",
-            days = *days,
-            principal
-        ),
+        None => tr!("api-key-grants-access", principal),
+        Some(days) => tr!("api-key-grants-access-days", days = *days, principal),
     };
     let (principal, name) = (principal.clone(), name.clone());
     let command = IdentityCommand::PutSshKey { principal, key, name, expires };
@@ -193,14 +185,10 @@ fn revoke(
     let is_meant =
         |(key, row): &(PublicKey, Row)| secret.as_ref() == Some(key) || row.mark.id == wanted;
     let (key, row) = listed.into_iter().find(is_meant).ok_or_else(|| {
-        let remedy = tr!("`{command}` shows the ids", command = ApiKeyMark::LOOK_UP);
-        Failure::not_found(
-            tr!("nothing was revoked"),
-            tr!("no program comes in by this key"),
-            remedy,
-        )
+        let remedy = tr!("api-key-not-found-remedy", command = ApiKeyMark::LOOK_UP);
+        Failure::not_found(tr!("revoke-failed"), tr!("api-key-not-found-cause"), remedy)
     })?;
-    let consequence = tr!("the next request with the key is refused, and its event streams end");
+    let consequence = tr!("api-key-revoke-effect");
     let command = IdentityCommand::DeleteSshKey { key };
     keys::revoke(options, conversation, &args.consent, terminal, row, consequence, command)
 }

@@ -123,14 +123,14 @@ impl<M: Mark> Plan for KeyPlan<M> {
     fn name(&self) -> String {
         let KeyRow { principal, name, .. } = &self.key;
         match self.adds {
-            true => tr!("add the key {name} of {principal}", name, principal),
-            false => tr!("revoke the key {name} of {principal}", name, principal),
+            true => tr!("key-add-plan-name", name, principal),
+            false => tr!("key-revoke-plan-name", name, principal),
         }
     }
 
     fn text(&self) -> String {
         let (name, mark) = (self.name(), self.key.mark.text());
-        let plan = tr!("plan: {plan}, {key}", plan = plain(&name), key = mark);
+        let plan = tr!("key-plan-title", plan = plain(&name), key = mark);
         format!("{plan}\n{}", outline(&[], &self.consequences))
     }
 
@@ -139,7 +139,7 @@ impl<M: Mark> Plan for KeyPlan<M> {
     }
 
     fn doubt(&self) -> String {
-        tr!("whether the key was changed").into()
+        tr!("key-change-outcome-unknown").into()
     }
 }
 
@@ -164,9 +164,9 @@ impl<M: Mark> Printable for KeyReport<M> {
             // Print only the secret, so that scripts can capture it.
             Some(secret) => secret.to_owned(),
             None if self.plan.adds => {
-                tr!("added: {name} of {principal}, {key}", name, principal, key)
+                tr!("key-added", name, principal, key)
             }
-            None => tr!("revoked: {name} of {principal}, {key}", name, principal, key),
+            None => tr!("key-revoked", name, principal, key),
         };
         text + "\n"
     }
@@ -202,7 +202,7 @@ pub(super) fn revoke<M: Mark>(
 ) -> Result<Answer, Failure> {
     let ask = match terminal.is_attended() {
         true => Ask::YesOrNo(tr!(
-            "Revoke {name} of {principal}?",
+            "key-revoke-confirm",
             name = plain(&key.name),
             principal = key.principal
         )),

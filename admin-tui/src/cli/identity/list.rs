@@ -115,13 +115,15 @@ impl PrincipalRow {
 
     fn others(&self) -> String {
         match (self.unlisted, self.unlisted_since_ms) {
-            _ if self.revoked => tr!("ALL REVOKED").into(),
-            (true, Some(since)) => tr!("good if signed after {time}", time = time(since)),
-            (true, None) if self.revoked_serials.is_empty() => tr!("good").into(),
-            (true, None) => {
-                tr!("good but {serials}", serials = self.revoked_serials.join(", "))
+            _ if self.revoked => tr!("identity-unlisted-all-revoked").into(),
+            (true, Some(since)) => tr!("identity-unlisted-valid-since", time = time(since)),
+            (true, None) if self.revoked_serials.is_empty() => {
+                tr!("identity-unlisted-valid").into()
             }
-            (false, _) => tr!("revoked").into(),
+            (true, None) => {
+                tr!("identity-unlisted-valid-except", serials = self.revoked_serials.join(", "))
+            }
+            (false, _) => tr!("word-revoked").into(),
         }
     }
 }

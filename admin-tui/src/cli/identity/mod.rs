@@ -133,7 +133,7 @@ fn parse_serial(text: &str) -> Result<String, String> {
     let is_hex = text.bytes().all(|byte| byte.is_ascii_hexdigit());
     match is_hex && (4..=SERIAL_DIGITS).contains(&text.len()) {
         true => Ok(text.to_ascii_lowercase()),
-        false => Err(tr!("write 4 to 32 hex digits").into()),
+        false => Err(tr!("identity-serial-format").into()),
     }
 }
 
@@ -195,7 +195,7 @@ impl Listed {
     /// Returns a human-readable description.
     fn text(&self) -> String {
         let (issued, expires) = (time(self.issued_ms), time(self.expires_ms));
-        tr!("{serial}, issued {issued}, expires {expires}", serial = self.serial, issued, expires)
+        tr!("identity-certificate-summary", serial = self.serial, issued, expires)
     }
 }
 
@@ -223,7 +223,7 @@ fn known(
     };
     let page = conversation.ask(|client| async move { client.identities(ask).await })?;
     let row = page.identities.into_iter().next();
-    let row = row.ok_or_else(|| incomplete(tr!("does not say what is known of it")))?;
+    let row = row.ok_or_else(|| incomplete(tr!("response-missing-principal")))?;
     Ok((page.freshness, row))
 }
 

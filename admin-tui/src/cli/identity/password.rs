@@ -74,7 +74,7 @@ fn parse_address(text: &str) -> Result<String, String> {
     };
     match host.is_some_and(is_host) {
         true => Ok(address.to_owned()),
-        false => Err(tr!("write it as browsers do: https://kyiv.desk.example").into()),
+        false => Err(tr!("invite-invalid-url").into()),
     }
 }
 
@@ -99,10 +99,10 @@ impl Printable for InvitationReport {
         }
         let principal = &self.principal;
         let roles =
-            if self.roles.is_empty() { tr!("none").into() } else { format_roles(&self.roles) };
+            if self.roles.is_empty() { tr!("word-none").into() } else { format_roles(&self.roles) };
         let mut facts = Facts::default();
         facts
-            .fact("plan", tr!("a link by which {principal} chooses a password", principal))
+            .fact("plan", tr!("invite-plan", principal))
             .fact("roles", roles)
             .fact("good for", duration(self.valid.0));
         facts.text()
@@ -147,12 +147,8 @@ pub(super) fn invite(
             expires: LogTime(invited.expires_ms),
         });
         let sent = Sent::command(&conversation, &command, reason.as_ref())?;
-        sent.committed(&tr!("whether {principal} was invited", principal), LIST_COMMAND)?;
-        terminal.say(&tr!(
-            "{principal} chooses a password by this link in the next {time}; it is shown this once",
-            principal,
-            time = duration(valid.0)
-        ));
+        sent.committed(&tr!("invite-outcome-unknown", principal), LIST_COMMAND)?;
+        terminal.say(&tr!("invite-created", principal, time = duration(valid.0)));
         invited.link = Some(invitation.link(address.as_deref().unwrap_or_default()));
         Ok(None)
     })
@@ -169,20 +165,17 @@ struct DeletionPlan {
 
 impl Plan for DeletionPlan {
     fn name(&self) -> String {
-        tr!("delete the password of {principal}", principal = self.principal)
+        tr!("password-delete-plan-name", principal = self.principal)
     }
 
     fn text(&self) -> String {
-        let none = || tr!("none").to_owned();
+        let none = || tr!("word-none").to_owned();
         let mut facts = Facts::default();
         facts
             .fact("principal", self.principal.clone())
             .fact("password", self.password_ms.map_or_else(none, time))
             .fact("invited until", self.invited_until_ms.map_or_else(none, time))
-            .fact(
-                "then",
-                tr!("sessions that began by it end at once, and open links are good no more"),
-            );
+            .fact("then", tr!("password-delete-effect"));
         facts.text()
     }
 
@@ -201,9 +194,9 @@ pub(super) fn delete(
     let conversation = ClusterConnection::open(options)?;
     let (_, row) = known(&conversation, principal)?;
     if row.password_ms.is_none() && row.invited_until_ms.is_none() {
-        let why = tr!("{principal} has no password, and is not invited", principal);
-        let remedy = tr!("`{command}` shows the current state", command = LIST_COMMAND);
-        return Err(Failure::not_found(tr!("nothing was changed"), why, remedy));
+        let why = tr!("password-not-set", principal);
+        let remedy = tr!("remedy-check-current-state", command = LIST_COMMAND);
+        return Err(Failure::not_found(tr!("error-nothing-changed"), why, remedy));
     }
     let plan = DeletionPlan {
         principal: row.principal,
@@ -212,7 +205,7 @@ pub(super) fn delete(
     };
     let act = Act {
         obstacle: None,
-        ask: Ask::YesOrNo(tr!("Delete the password of {principal}?", principal)),
+        ask: Ask::YesOrNo(tr!("password-delete-confirm", principal)),
         needs_reason: false,
         command: Command::Identity(IdentityCommand::DeletePassword {
             principal: principal.clone(),

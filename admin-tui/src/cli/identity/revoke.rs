@@ -32,7 +32,7 @@ struct RevocationPlan {
 
 impl Plan for RevocationPlan {
     fn name(&self) -> String {
-        tr!("identity of {principal}", principal = self.principal)
+        tr!("identity-revoke-plan-name", principal = self.principal)
     }
 
     fn text(&self) -> String {
@@ -40,19 +40,19 @@ impl Plan for RevocationPlan {
         facts.fact("principal", self.principal.clone());
         facts.fact(
             "roles",
-            if self.roles.is_empty() { tr!("none").into() } else { format_roles(&self.roles) },
+            if self.roles.is_empty() { tr!("word-none").into() } else { format_roles(&self.roles) },
         );
         facts.fact(
             "revokes",
             match self.scope.as_str() {
-                "all" => tr!("all certificates, also those that are not listed").to_owned(),
-                serial => tr!("certificate {serial}", serial),
+                "all" => tr!("identity-revoke-all").to_owned(),
+                serial => tr!("identity-revoke-certificate", serial),
             },
         );
         for certificate in &self.certificates {
             facts.fact("listed", certificate.text());
         }
-        facts.fact("then", tr!("connections that use them end at once; this cannot be undone"));
+        facts.fact("then", tr!("identity-revoke-effect"));
         facts.fact("revision", self.revision.to_string());
         facts.text()
     }
@@ -62,11 +62,11 @@ impl Plan for RevocationPlan {
     }
 
     fn overtaken(&self) -> Option<String> {
-        Some(tr!("its certificates were changed after the plan was made").into())
+        Some(tr!("identity-revoke-stale").into())
     }
 
     fn doubt(&self) -> String {
-        tr!("whether {principal} is revoked", principal = self.principal)
+        tr!("identity-revoke-outcome-unknown", principal = self.principal)
     }
 }
 
@@ -83,19 +83,17 @@ pub(super) fn revoke(
     if own.principal == args.principal && serial.is_none_or(|serial| own.serial == Some(serial)) {
         return Err(Failure::new(
             ErrorCode::Precondition,
-            tr!("nothing was revoked"),
-            tr!("it is the identity that you use: you would not see the result"),
-            tr!("let another admin do it, or have a new one issued in its place: `quorumcall \
-                 identity rotate`"),
+            tr!("revoke-failed"),
+            tr!("identity-revoke-own-cause"),
+            tr!("identity-revoke-own-remedy"),
         ));
     }
     if row.roles.is_empty() && row.revision == 0 {
         return Err(Failure::new(
             ErrorCode::NotFound,
-            tr!("nobody is called {principal}", principal = args.principal),
-            tr!("the name has no role, and no certificate was listed for it"),
-            tr!("`quorumcall identity list` shows the names; a node is removed with `quorumcall \
-                 node remove`"),
+            tr!("principal-not-found", principal = args.principal),
+            tr!("principal-not-found-cause"),
+            tr!("principal-not-found-remedy"),
         ));
     }
     let shown_serial = serial.map(|serial| format!("{serial:032x}"));
@@ -111,7 +109,10 @@ pub(super) fn revoke(
     };
     let act = Act {
         obstacle: None,
-        ask: Ask::Name { name: args.principal.to_string(), deed: tr!("revoke it") },
+        ask: Ask::Name {
+            name: args.principal.to_string(),
+            deed: tr!("identity-revoke-confirm-action"),
+        },
         needs_reason: true,
         command: Command::Identity(IdentityCommand::Revoke {
             principal: args.principal.clone(),
@@ -140,27 +141,23 @@ fn serial(start: &str, row: &IdentityRow) -> Result<u128, Failure> {
         _ => {
             return Err(Failure::new(
                 ErrorCode::NotFound,
-                tr!("nothing was revoked"),
+                tr!("revoke-failed"),
                 tr!(
-                    "{count} listed certificate of {principal} has a number that begins with \
-                     {start}"
-                        | "{count} listed certificates of {principal} have numbers that begin \
-                           with {start}",
+                    "identity-serial-prefix-matches",
                     count = meant.len(),
                     principal = row.principal,
                     start
                 ),
-                tr!("`quorumcall identity list` shows the numbers; write all 32 digits for one \
-                     that is not listed"),
+                tr!("identity-serial-prefix-remedy"),
             ));
         }
     };
     u128::from_str_radix(digits, 16).map_err(|error| {
         Failure::new(
             ErrorCode::NotFound,
-            tr!("nothing was revoked"),
-            tr!("{digits} is no serial number: {error}", digits, error),
-            tr!("`quorumcall identity list` shows the numbers"),
+            tr!("revoke-failed"),
+            tr!("identity-serial-invalid", digits, error),
+            tr!("identity-serial-invalid-remedy"),
         )
     })
 }

@@ -69,7 +69,7 @@ pub struct Key {
 }
 
 fn parse_key(text: &str) -> Result<Key, String> {
-    let form = tr!("write the line of a .pub file, as `ssh-ed25519 AAAA… olena@laptop`");
+    let form = tr!("ssh-key-invalid");
     let mut words = text.trim().splitn(3, [' ', '\t']);
     let (Some(kind), Some(key)) = (words.next(), words.next()) else { return Err(form.into()) };
     let begins = |bytes: &[u8]| {
@@ -172,18 +172,13 @@ fn add(
     let expires = grant.end(now_ms);
     let mut consequences = vec![match &grant.days {
         None => {
-            tr!("whoever has the key comes in as {principal}, until it is revoked", principal)
+            tr!("ssh-key-grants-access", principal)
         }
-        Some(days) => tr!(
-            "whoever has the key comes in as {principal}, for {days} day"
-                | "whoever has the key comes in as {principal}, for {days} days",
-            days = *days,
-            principal
-        ),
+        Some(days) => tr!("ssh-key-grants-access-days", days = *days, principal),
     }];
     if let Some(before) = ssh_keys.into_iter().find(|row| row.mark.key == key.as_str()) {
         let Row { principal, name, .. } = before;
-        consequences.push(tr!("until now it is {name} of {principal}", name, principal));
+        consequences.push(tr!("ssh-key-already-registered", name, principal));
     }
     let added = stored::SshKey {
         principal: principal.to_string(),
@@ -213,11 +208,11 @@ fn revoke(
     let listed = list(conversation, ReadArgs { linearizable: true })?.ssh_keys;
     let is_meant = |row: &Row| row.mark.key == start || row.mark.fingerprint == wanted;
     let found = listed.into_iter().find(is_meant).ok_or_else(|| {
-        let remedy = tr!("`{command}` shows the fingerprints", command = SshMark::LOOK_UP);
-        Failure::not_found(tr!("nothing was revoked"), tr!("nobody comes in by this key"), remedy)
+        let remedy = tr!("ssh-key-not-found-remedy", command = SshMark::LOOK_UP);
+        Failure::not_found(tr!("revoke-failed"), tr!("ssh-key-not-registered"), remedy)
     })?;
     let key = PublicKey::new(&found.mark.key).map_err(|why| unsuitable(&why.to_string()))?;
-    let consequence = tr!("connections that came by the key end at once");
+    let consequence = tr!("ssh-key-revoke-effect");
     let command = IdentityCommand::DeleteSshKey { key };
     keys::revoke(options, conversation, &args.consent, terminal, found, consequence, command)
 }
@@ -225,9 +220,9 @@ fn revoke(
 fn unsuitable(why: &str) -> Failure {
     Failure::new(
         ErrorCode::Refused,
-        tr!("nothing was changed"),
+        tr!("error-nothing-changed"),
         received(why).into_owned(),
-        tr!("write the key as it is in a .pub file"),
+        tr!("ssh-key-invalid-remedy"),
     )
 }
 

@@ -71,22 +71,22 @@ impl AddressChangePlan {
         let other = cluster.nodes.iter().find(has_it)?.node;
         Some(Failure::new(
             ErrorCode::Precondition,
-            tr!("node {node} was not changed", node = self.node),
-            tr!("node {node} has the address {address}", node = other, address = self.then),
-            tr!("`quorumcall node list` shows the members"),
+            tr!("node-not-changed", node = self.node),
+            tr!("node-address-in-use", node = other, address = self.then),
+            tr!("node-not-found-remedy"),
         ))
     }
 }
 
 impl Plan for AddressChangePlan {
     fn name(&self) -> String {
-        tr!("node {node}", node = self.node)
+        tr!("node-numbered", node = self.node)
     }
 
     fn text(&self) -> String {
         let mut facts = Facts::default();
         facts
-            .fact("node", tr!("{node} at {site}", node = self.node, site = self.site))
+            .fact("node", tr!("node-at-site", node = self.node, site = self.site))
             .fact("address", format!("{} → {}", self.address, self.then))
             .fact("revision", self.revision.to_string());
         facts.text()
@@ -97,11 +97,11 @@ impl Plan for AddressChangePlan {
     }
 
     fn overtaken(&self) -> Option<String> {
-        Some(tr!("the members were changed after the plan was made").into())
+        Some(tr!("node-change-stale").into())
     }
 
     fn doubt(&self) -> String {
-        tr!("whether node {node} was changed", node = self.node)
+        tr!("node-change-outcome-unknown", node = self.node)
     }
 
     fn told(&self, outcome: &Outcome) -> String {
@@ -109,11 +109,7 @@ impl Plan for AddressChangePlan {
         if !outcome.is_done() {
             return format!("{told}\n");
         }
-        let rest = tr!(
-            "now write `address = \"{address}\"` into its node.toml, and `listen` if that changes, and \
-             restart it: the other nodes go there as soon as it answers",
-            address = self.then
-        );
+        let rest = tr!("node-address-next-steps", address = self.then);
         format!("{told}; {rest}\n")
     }
 }
@@ -131,11 +127,7 @@ pub(super) fn change(
     let plan = AddressChangePlan::of(&cluster, *node, address)?;
     let act = Act {
         obstacle: plan.taken(&cluster),
-        ask: Ask::YesOrNo(tr!(
-            "let the others reach node {node} at {address}?",
-            node,
-            address = address.as_str()
-        )),
+        ask: Ask::YesOrNo(tr!("node-address-confirm", node, address = address.as_str())),
         needs_reason: true,
         command: Command::Site(SiteCommand::MoveNode {
             node: NodeId(*node),

@@ -29,10 +29,12 @@ pub enum IslandVerb {
     /// Lets a city that hears no majority serve its own callers now.
     ///
     /// Its gateways do so by themselves after the time that `island` in centre.toml sets.
+    #[command(visible_alias = "start")]
     Begin(IslandArgs),
     /// Ends it: the city waits for the majority, and then hands over what it did alone.
     ///
     /// Its gateways begin no other island before the node has heard a majority again.
+    #[command(visible_alias = "stop")]
     End(IslandArgs),
     /// Keeps a city that hears no majority from serving its own callers, whether it does so already or not.
     ///
@@ -150,9 +152,9 @@ fn refused(error: ClientError) -> Failure {
     match error {
         ClientError::Failed { code: Code::FailedPrecondition, message } => Failure::new(
             ErrorCode::Precondition,
-            tr!("nothing was changed"),
+            tr!("error-nothing-changed"),
             received(&plain(&message)).into_owned(),
-            tr!("`quorumcall cluster status` shows the current state"),
+            tr!("remedy-check-cluster-status"),
         ),
         error => error.into(),
     }
@@ -161,7 +163,7 @@ fn refused(error: ClientError) -> Failure {
 /// The error for when `forbid` started an island but could not end it.
 fn half_forbidden(error: ClientError) -> Failure {
     let Failure { code, why, .. } = error.into();
-    Failure::new(code, tr!("an island has begun, and may serve"), why, tr!("run the command again"))
+    Failure::new(code, tr!("island-may-be-active"), why, tr!("remedy-run-again"))
 }
 
 impl IslandPlan {
@@ -182,9 +184,9 @@ impl IslandPlan {
         if !begins && plans.iter().filter(|plan| plan.island.is_some()).count() > 1 {
             return Err(Failure::new(
                 ErrorCode::Precondition,
-                tr!("nothing was changed"),
-                tr!("there are several islands"),
-                tr!("name the node of one: `quorumcall cluster status` shows them"),
+                tr!("error-nothing-changed"),
+                tr!("island-ambiguous"),
+                tr!("island-ambiguous-remedy"),
             ));
         }
         let order = |plan: &Self| (plan.island.is_none(), plan.hears(), !plan.refuses.is_empty());
@@ -192,9 +194,9 @@ impl IslandPlan {
             Some(node) => unknown_node(node),
             None => Failure::new(
                 ErrorCode::Unavailable,
-                tr!("no node says whether it is cut off"),
-                tr!("none answers, or their programs are of an earlier release"),
-                tr!("name a node of the city with --endpoint"),
+                tr!("island-status-unavailable"),
+                tr!("island-status-unavailable-cause"),
+                tr!("island-status-unavailable-remedy"),
             ),
         })
     }
@@ -217,15 +219,15 @@ impl IslandPlan {
         if !self.begins && !self.is_ahead() {
             return match &self.island {
                 Some(island) => Precondition { holds: true, text: island.words() },
-                None => Precondition { holds: false, text: tr!("{node} runs no island", node) },
+                None => Precondition { holds: false, text: tr!("island-check-not-active", node) },
             };
         }
         let text = match self.heard_ms {
-            _ if self.hears() => tr!("{node} hears a majority: the cluster serves its city", node),
+            _ if self.hears() => tr!("island-check-has-quorum", node),
             Some(ago) => {
-                tr!("{node} has heard no majority for {time}", node, time = duration(ago))
+                tr!("island-check-no-quorum-for", node, time = duration(ago))
             }
-            None => tr!("{node} has heard no majority since it was started", node),
+            None => tr!("island-check-no-quorum-since-start", node),
         };
         Precondition { holds: !self.hears(), text }
     }
@@ -235,9 +237,9 @@ impl IslandPlan {
         (!holds).then(|| {
             Failure::new(
                 ErrorCode::Precondition,
-                tr!("nothing was changed"),
+                tr!("error-nothing-changed"),
                 plain(&text).into_owned(),
-                tr!("`quorumcall cluster status` shows the current state"),
+                tr!("remedy-check-cluster-status"),
             )
         })
     }
@@ -245,42 +247,40 @@ impl IslandPlan {
     fn ask(&self) -> Ask {
         let site = self.site.clone();
         match self.begins {
-            true => Ask::YesOrNo(tr!("Let {site} serve its own callers?", site)),
-            false if self.forbids => Ask::Name { name: site, deed: tr!("forbid its island") },
-            false => Ask::Name { name: site, deed: tr!("end its island") },
+            true => Ask::YesOrNo(tr!("island-begin-confirm", site)),
+            false if self.forbids => {
+                Ask::Name { name: site, deed: tr!("island-forbid-confirm-action") }
+            }
+            false => Ask::Name { name: site, deed: tr!("island-end-confirm-action") },
         }
     }
 
     fn consequences(&self) -> Vec<String> {
         if self.begins {
             let mut all = vec![
-                tr!("who waits there keeps the place, and agents who work there get the calls")
-                    .into(),
-                tr!("nothing else is done there: no e-mails, chats, callbacks, configuration")
-                    .into(),
-                tr!("the cluster gets all of it when the city hears the others again").into(),
+                tr!("island-effect-calls").into(),
+                tr!("island-effect-calls-only").into(),
+                tr!("island-effect-merge-later").into(),
             ];
             if !self.refuses.is_empty() {
                 let why = received(&self.refuses);
-                all.push(tr!("its gateways would not begin it now: {why}", why));
+                all.push(tr!("island-effect-not-automatic", why));
             }
             return all;
         }
         let then = match self.hears() {
-            true => tr!("the cluster gets all that it did alone, and serves the city again"),
-            false => tr!(
-                "NOBODY SERVES ITS CALLERS until it hears a majority; then the cluster gets all of it"
-            ),
+            true => tr!("island-effect-merge-now"),
+            false => tr!("island-effect-unserved"),
         };
-        vec![tr!("conversations go on").into(), then.into()]
+        vec![tr!("plan-conversations-continue").into(), then.into()]
     }
 
     fn text(&self) -> String {
         let (site, node) = (&self.site, self.node);
         let title = match self.begins {
-            true => tr!("plan: {site} serves its own callers, by node {node}", site, node),
-            false if self.forbids => tr!("plan: {site} serves nobody alone", site),
-            false => tr!("plan: end the island of {site}", site),
+            true => tr!("island-begin-plan-title", site, node),
+            false if self.forbids => tr!("island-forbid-plan-title", site),
+            false => tr!("island-end-plan-title", site),
         };
         let (preconditions, consequences) = ([self.precondition()], self.consequences());
         format!("{}\n{}", plain(&title), outline(&preconditions, &consequences))
@@ -290,6 +290,6 @@ impl IslandPlan {
 impl Printable for IslandReport {
     fn table(&self) -> String {
         let words = self.island.as_ref().map(|island| plain(&island.words()).into_owned());
-        format!("{}\n", words.unwrap_or_else(|| tr!("nothing was changed").into()))
+        format!("{}\n", words.unwrap_or_else(|| tr!("error-nothing-changed").into()))
     }
 }

@@ -72,7 +72,9 @@ pub(super) fn wait_for_safe_restart(
         // A stale read could show a site as active that has just been lost.
         let read = ReadArgs { linearizable: true };
         let missing = match Status::read_with_islands(options, read) {
-            Ok(status) if !status.freshness().hears_a_leader() => tr!("no node leads").to_owned(),
+            Ok(status) if !status.freshness().hears_a_leader() => {
+                tr!("cluster-has-no-leader").to_owned()
+            }
             Ok(status) => {
                 let wanted = *committed.get_or_insert(status.freshness().committed());
                 let look = CatchUpTarget { wanted, since: begun.elapsed() };
@@ -88,16 +90,16 @@ pub(super) fn wait_for_safe_restart(
                 }
             }
             Err(Failure { code: ErrorCode::Unavailable, why, .. }) => {
-                tr!("no answer, asking again: {why}", why)
+                tr!("progress-no-response-retrying", why)
             }
             Err(failure) => return Err(failure),
         };
         if remaining() == Some(Duration::ZERO) {
             return Err(Failure::new(
                 ErrorCode::Precondition,
-                tr!("the wait timed out: it is not yet safe to restart the next machine"),
+                tr!("node-wait-timed-out"),
                 missing,
-                tr!("run the command again, with a longer --timeout or without one"),
+                tr!("node-wait-timed-out-remedy"),
             ));
         }
         if missing != said {
@@ -115,7 +117,7 @@ fn pending_transition(status: &Status, node: Option<u64>) -> Option<String> {
     let island = || {
         let is_connected = |node| nodes.iter().any(|row| row.id == node && is_responding(row));
         let island = status.islands.iter().find(|island| is_connected(island.node))?;
-        Some(tr!("the island of {site} has not been merged yet", site = island.site))
+        Some(tr!("node-wait-island-unmerged", site = island.site))
     };
     pending_vote(nodes).or_else(site).or_else(island)
 }
@@ -124,14 +126,14 @@ fn pending_transition(status: &Status, node: Option<u64>) -> Option<String> {
 fn pending_vote(nodes: &[NodeRow]) -> Option<String> {
     let is_meant_to_vote = |row: &NodeRow| !row.leaving && row.wished != "learner";
     if let Some(row) = nodes.iter().find(|row| row.votes() && !is_meant_to_vote(row)) {
-        return Some(tr!("node {node} has not handed over its vote yet", node = row.id));
+        return Some(tr!("node-wait-vote-pending", node = row.id));
     }
     let is_due = |row: &&NodeRow| is_meant_to_vote(row) && !row.votes() && !row.is_spare;
     let due: Vec<_> = nodes.iter().filter(is_due).collect();
     // Growth from three voters to five cannot finish while a new voter is down, and a restart is safe without it.
     let can_do_without = voters(nodes) >= 3 && !due.iter().all(|row| is_responding(row));
     let row = due.first().filter(|_| !can_do_without)?;
-    Some(tr!("node {node} has not been promoted to voter yet", node = row.id))
+    Some(tr!("node-wait-promotion-pending", node = row.id))
 }
 
 /// Returns why a site with a running node does not take calls yet. A drained site is the operator's to return.
@@ -142,11 +144,11 @@ fn site_out_of_service(row: &SiteRow, nodes: &[NodeRow], node: Option<u64>) -> O
     let is_awaited = hosts.iter().any(|host| node.is_none_or(|node| host.id == node));
     match state {
         _ if hosts.is_empty() => None,
-        "returning" if row.returns_ms.is_none() => is_awaited.then(|| {
-            tr!("{site} is not in service until you run `quorumcall site return {site}`", site)
-        }),
+        "returning" if row.returns_ms.is_none() => {
+            is_awaited.then(|| tr!("node-wait-site-manual-return", site))
+        }
         "suspect" | "lost" | "returning" => {
-            Some(tr!("{site} is not back in service yet: {state}", site, state = fixed(state)))
+            Some(tr!("node-wait-site-not-in-service", site, state = fixed(state)))
         }
         _ => None,
     }
@@ -156,12 +158,11 @@ fn site_out_of_service(row: &SiteRow, nodes: &[NodeRow], node: Option<u64>) -> O
 fn warn_of_remaining_risks(status: &Status, terminal: &mut dyn Terminal) {
     for row in status.sites.iter().filter(|row| matches!(row.now.state, "draining" | "drained")) {
         let site = &row.id;
-        let warning =
-            tr!("{site} is not in service until you run `quorumcall site return {site}`", site);
+        let warning = tr!("node-wait-site-manual-return", site);
         terminal.say(&warning);
     }
     if voters(&status.nodes) < 3 {
-        terminal.say(tr!("with fewer than three voters, restarting a voter interrupts service"));
+        terminal.say(tr!("node-wait-few-voters-warning"));
     }
 }
 
@@ -192,13 +193,13 @@ impl CatchUpTarget {
     fn lacks(&self, row: &NodeRow) -> Option<String> {
         let node = row.id;
         if !is_responding(row) {
-            return Some(tr!("node {node} does not answer", node));
+            return Some(tr!("node-not-responding", node));
         }
         if !self.has_reported(row) {
-            return Some(tr!("node {node} has not reported since", node));
+            return Some(tr!("node-wait-no-fresh-status", node));
         }
         let (applied, wanted) = (row.applied.unwrap_or_default(), self.wanted);
-        let words = || tr!("node {node} has applied {applied} of {wanted}", node, applied, wanted);
+        let words = || tr!("node-wait-catching-up", node, applied, wanted);
         (!self.has_caught_up(row)).then(words)
     }
 
@@ -222,10 +223,7 @@ impl CatchUpTarget {
         }
         let names = others.iter().map(|row| node_at(row.id, Some(&row.site)));
         let names = names.collect::<Vec<_>>().join(", ");
-        Ok(Some(tr!(
-            "without another voter, the cluster would stop; not caught up: {names}",
-            names
-        )))
+        Ok(Some(tr!("node-wait-quorum-at-risk", names)))
     }
 }
 

@@ -88,11 +88,11 @@ pub(super) fn steer(
     let command = Command::Config(command);
     let forecast = Forecast::of(&conversation, [&command]);
     let plan = QueuePlan::new(freshness, row, closing, forecast.as_ref())?;
-    let stale = stale(&tr!("queue {queue}", queue), plan.revision, *expected);
+    let stale = stale(&tr!("queue-named", queue), plan.revision, *expected);
     let obstacle = stale.or_else(|| plan.obstacle());
     let ask = match closing {
         Some(Closing { flush: true, .. }) => {
-            Ask::Name { name: queue.to_string(), deed: tr!("turn away those who wait") }
+            Ask::Name { name: queue.to_string(), deed: tr!("queue-flush-confirm-action") }
         }
         _ => Ask::YesOrNo(plan.question()),
     };
@@ -138,7 +138,7 @@ impl QueuePlan {
         closing: Option<Closing>,
         forecast: Option<&Forecast>,
     ) -> Result<Self, Failure> {
-        let config = row.config.ok_or_else(|| incomplete(tr!("has a queue without a name")))?;
+        let config = row.config.ok_or_else(|| incomplete(tr!("response-queue-without-name")))?;
         let impact = Impact {
             open: row.open,
             closed_until_ms: row.closed_until_ms,
@@ -154,9 +154,9 @@ impl QueuePlan {
             Some(closing) => {
                 let ahead_of_now = closing.until.0 > freshness.now_ms;
                 let until = ahead(closing.until.0, freshness.now_ms);
-                let text = tr!("it would open again {until}", until);
+                let text = tr!("queue-plan-reopens", until);
                 let later = Precondition { holds: ahead_of_now, text };
-                let until = tr!("closed until {time}", time = time(closing.until.0));
+                let until = tr!("queue-closed-until", time = time(closing.until.0));
                 let mut then = vec![until];
                 // Without a preview, fall back to the queue's configured treatment.
                 let told = forecast.map(|told| told.newcomers(&config.id));
@@ -167,7 +167,7 @@ impl QueuePlan {
                 );
                 then.extend(forecast.into_iter().flat_map(|told| present(&config.id, told)));
                 if let Some(until) = impact.closed_until_ms {
-                    then.push(tr!("the closure until {time} is over then", time = time(until)));
+                    then.push(tr!("queue-plan-replaces-closure", time = time(until)));
                 }
                 if later.holds {
                     then.extend(preview_caveat(forecast));
@@ -176,14 +176,11 @@ impl QueuePlan {
             }
             None => {
                 let text = match impact.closed_until_ms {
-                    Some(until) => tr!("it is closed until {until}", until = time(until)),
-                    None => {
-                        tr!("nobody has closed it: its opening hours say when it is open").into()
-                    }
+                    Some(until) => tr!("queue-plan-closed-until", until = time(until)),
+                    None => tr!("queue-plan-not-closed").into(),
                 };
                 let holds = impact.closed_until_ms.is_some();
-                let mut then =
-                    vec![tr!("takes contacts again, as its opening hours say").to_owned()];
+                let mut then = vec![tr!("queue-plan-accepts-again").to_owned()];
                 if holds {
                     if let Some(told) = forecast {
                         then.extend(told.describe_blocked_arrivals(&config.id));
@@ -212,8 +209,8 @@ impl QueuePlan {
     fn question(&self) -> String {
         let queue = &self.queue;
         match self.until_ms {
-            Some(until) => tr!("Close {queue} until {until}?", queue, until = time(until)),
-            None => tr!("Reopen {queue}?", queue),
+            Some(until) => tr!("queue-close-confirm", queue, until = time(until)),
+            None => tr!("queue-reopen-confirm", queue),
         }
     }
 }
@@ -242,20 +239,13 @@ fn present(queue: &str, forecast: &Forecast) -> Vec<String> {
     let (gone, (stay, with_agents)) = (forecast.flushed(), forecast.remaining_contacts(queue));
     let mut all = Vec::new();
     if gone > 0 {
-        all.push(tr!(
-            "{count} contact is TURNED AWAY" | "{count} contacts are TURNED AWAY",
-            count = gone
-        ));
+        all.push(tr!("queue-plan-contacts-rejected", count = gone));
     }
     if stay > 0 {
-        all.push(tr!(
-            "{count} contact waits, and keeps its place"
-                | "{count} contacts wait, and keep their places",
-            count = stay
-        ));
+        all.push(tr!("queue-plan-contacts-kept", count = stay));
     }
     if with_agents > 0 {
-        all.push(tr!("agents keep the contacts that they have").into());
+        all.push(tr!("queue-plan-agents-keep-contacts").into());
     }
     all
 }
@@ -264,8 +254,8 @@ impl Plan for QueuePlan {
     fn name(&self) -> String {
         let queue = &self.queue;
         match self.until_ms {
-            Some(_) => tr!("close {queue}", queue),
-            None => tr!("reopen {queue}", queue),
+            Some(_) => tr!("queue-close-plan-name", queue),
+            None => tr!("queue-reopen-plan-name", queue),
         }
     }
 
@@ -277,18 +267,18 @@ impl Plan for QueuePlan {
         let Impact { open, waiting, oldest_wait_ms, agents, .. } = &self.impact;
         let waiting = match oldest_wait_ms {
             Some(ms) => {
-                tr!("{waiting}, the longest for {time}", waiting, time = duration(*ms))
+                tr!("queue-plan-waiting-longest", waiting, time = duration(*ms))
             }
             None => waiting.to_string(),
         };
         let mut facts = Facts::default();
         facts
-            .fact("open", if *open { tr!("yes") } else { tr!("no") })
+            .fact("open", if *open { tr!("word-yes") } else { tr!("word-no") })
             .fact("waiting", waiting)
             .fact("agents", agents.words())
             .fact("revision", self.revision.to_string());
         let outline = outline(&self.preconditions, &self.consequences);
-        let plan = tr!("plan: {plan}", plan = self.name());
+        let plan = tr!("plan-title", plan = self.name());
         format!("{plan}\n{outline}\n{}\n{}", facts.text(), self.freshness.line())
     }
 

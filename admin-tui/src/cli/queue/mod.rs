@@ -94,7 +94,7 @@ fn show(options: &Options, args: &QueueShowArgs) -> Result<String, Failure> {
     let (freshness, stored) = read_queue(&conversation, args.read.linearizable, &args.queue)?;
     let config = stored.config.clone().unwrap_or_default();
     let config = queue_file_form(config, stored.options)
-        .map_err(|_| incomplete(tr!("has a configuration that this program does not know")))?;
+        .map_err(|_| incomplete(tr!("response-unknown-configuration")))?;
     let queue = QueueRow::of(stored)?;
     print(&QueueDetails { freshness, queue, config }, options.output)
 }
@@ -158,7 +158,7 @@ impl QueueRow {
             options: _,
             opens_ms,
         } = stored;
-        let config = config.ok_or_else(|| incomplete(tr!("has a queue without a name")))?;
+        let config = config.ok_or_else(|| incomplete(tr!("response-queue-without-name")))?;
         let target = config.target.unwrap_or_default();
         Ok(Self {
             id: config.id,
@@ -231,7 +231,7 @@ impl Printable for QueueList {
                 queue.name.clone(),
                 fixed(queue.open_text()).into(),
                 match queue.opens() {
-                    Some(until) => tr!("closed until {time}", time = time(until)),
+                    Some(until) => tr!("queue-closed-until", time = time(until)),
                     None => fixed(queue.open_text()).into(),
                 },
                 queue.waiting.to_string(),
@@ -268,26 +268,22 @@ impl Printable for QueueDetails {
         let open = match queue.closed_until_ms {
             Some(until) => {
                 let until = ahead(until, self.freshness.now_ms);
-                tr!("closed at once, until {until}", until)
+                tr!("queue-show-closed-manually", until)
             }
             None => fixed(queue.open_text()).into(),
         };
         let expected =
             match (queue.expected_wait.head_of_line_ms, queue.expected_wait.queue_length_ms) {
-                (None, None) => tr!("not known").into(),
+                (None, None) => tr!("value-not-known").into(),
                 (head, length) => {
-                    let text = |ms: Option<u64>| ms.map_or(tr!("not known").into(), duration);
-                    tr!(
-                        "{head} by the head of the line, {length} by the length",
-                        head = text(head),
-                        length = text(length)
-                    )
+                    let text = |ms: Option<u64>| ms.map_or(tr!("value-not-known").into(), duration);
+                    tr!("queue-show-expected-wait", head = text(head), length = text(length))
                 }
             };
         let waiting = match queue.unserved {
             0 => queue.waiting.to_string(),
             count => {
-                tr!("{waiting}, and nobody is there for {count}", waiting = queue.waiting, count)
+                tr!("queue-show-waiting-unserved", waiting = queue.waiting, count)
             }
         };
         let mut facts = Facts::default();
@@ -296,32 +292,33 @@ impl Printable for QueueDetails {
             .fact("name", &queue.name)
             .fact("open", open)
             .fact("waiting", waiting)
-            .fact("oldest wait", queue.oldest_wait_ms.map_or(tr!("nobody waits").into(), duration))
+            .fact("oldest wait", queue.oldest_wait_ms.map_or(tr!("queue-empty").into(), duration))
             .fact("expected wait", expected)
             .fact("before an agent", queue.offered.to_string())
             .fact("with an agent", queue.connected.to_string())
             .fact("stranded", queue.stranded.to_string())
             .fact("agents", AgentCounts(queue.agents).words())
-            .fact(
-                "target",
-                tr!("{share} % within {time}", share = target, time = duration(within_ms)),
-            )
+            .fact("target", tr!("queue-show-sl-target", share = target, time = duration(within_ms)))
             .fact(
                 "in target today",
                 tr!(
-                    "{offered} of those offered, {answered} of those answered",
+                    "queue-show-service-levels",
                     offered = percent(level.negative),
                     answered = percent(level.answered)
                 ),
             )
             .fact(
                 "answered today",
-                tr!("{answered} of {offered}", answered = today.answered, offered = today.offered),
+                tr!(
+                    "count-answered-of-offered",
+                    answered = today.answered,
+                    offered = today.offered
+                ),
             )
             .fact(
                 "abandoned today",
                 tr!(
-                    "{abandoned}, of them {short} at once",
+                    "queue-show-abandoned",
                     abandoned = today.abandoned,
                     short = today.short_abandons
                 ),
@@ -341,8 +338,8 @@ impl Printable for QueueDetails {
 /// Formats a daily average given in milliseconds.
 fn average(ratio: acd::metrics::Ratio) -> String {
     match ratio.scaled(1) {
-        Some(ms) => tr!("{time} on average", time = duration(ms)),
-        None => tr!("no data").into(),
+        Some(ms) => tr!("duration-on-average", time = duration(ms)),
+        None => tr!("value-no-data").into(),
     }
 }
 
@@ -356,7 +353,7 @@ pub(super) fn configuration(config: &Written) -> String {
         }
         fields.text()
     });
-    format!("{}\n{fields}", tr!("configuration, as centre.toml has it"))
+    format!("{}\n{fields}", tr!("queue-show-configuration"))
 }
 
 #[cfg(test)]

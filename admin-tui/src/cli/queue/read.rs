@@ -23,9 +23,9 @@ pub(in crate::cli) fn read_queue(
     let found = answer.queues.into_iter().find(is_meant).ok_or_else(|| {
         Failure::new(
             ErrorCode::NotFound,
-            tr!("there is no queue {queue}", queue),
-            tr!("the centre has no queue with this id"),
-            tr!("`quorumcall queue list` shows the queues"),
+            tr!("queue-not-found", queue),
+            tr!("queue-read-not-found-cause"),
+            tr!("queue-read-not-found-remedy"),
         )
     })?;
     Ok((freshness, found))

@@ -182,7 +182,7 @@ pub(in crate::cli) struct Recorded {
 
 impl Recorded {
     fn of(stored: api::RecordedContact) -> Result<Self, Failure> {
-        let record = stored.record.ok_or_else(|| incomplete(tr!("lacks a record")))?;
+        let record = stored.record.ok_or_else(|| incomplete(tr!("response-lacks-record")))?;
         let (contact, record) = (record.contact.clone(), Record::of(&record));
         let named = |name: &str| {
             let found = record.attributes.iter().find(|attribute| attribute.name == name);
@@ -307,15 +307,9 @@ impl Records {
 
     /// Returns warnings about what the list may be missing, one per line.
     pub(in crate::cli) fn warning(&self) -> Option<String> {
-        let deleted = |before| {
-            tr!(
-                "Contacts that were closed before {time} are deleted.",
-                time = self.clock.text(before)
-            )
-        };
-        let more =
-            || tr!("There may be earlier contacts: a larger `--last` shows them.").to_owned();
-        let ending = |name| tr!("NOBODY is known as {name}: these numbers end so.", name);
+        let deleted = |before| tr!("report-contacts-deleted", time = self.clock.text(before));
+        let more = || tr!("report-contacts-truncated").to_owned();
+        let ending = |name| tr!("report-contacts-suffix-match", name);
         let lines = [
             self.ending.as_ref().map(ending),
             may_lack(self.incomplete).map(str::to_owned),

@@ -48,13 +48,13 @@ fn parse_address(text: &str) -> Result<String, String> {
         text.split_once('@').is_some_and(|(who, host)| !who.is_empty() && !host.is_empty());
     match is_plain && has_both && text.len() <= 254 {
         true => Ok(text.into()),
-        false => Err(tr!("write it as noc@example.com").into()),
+        false => Err(tr!("mail-address-invalid").into()),
     }
 }
 
 fn parse_subject(text: &str) -> Result<String, String> {
     match text.chars().any(char::is_control) || text.len() > 200 {
-        true => Err(tr!("it is one line of at most 200 bytes").into()),
+        true => Err(tr!("mail-subject-invalid").into()),
         false => Ok(text.into()),
     }
 }
@@ -70,19 +70,13 @@ pub(super) fn run(args: &MailArgs) -> Result<String, Failure> {
             .map_err(|error| Failure::unreadable(path, &error))?;
         left = left.checked_sub(size as u64).ok_or_else(|| {
             let megabytes = FILES_BYTES_MAX / 1_000_000;
-            failed(
-                tr!(
-                    "the files have more than {megabytes} MB, which few mail systems take",
-                    megabytes
-                ),
-                tr!("send fewer files, or reports with longer intervals"),
-            )
+            failed(tr!("mail-too-large-cause", megabytes), tr!("mail-too-large-remedy"))
         })?;
         files.push((name_of(path), bytes));
     }
     let message = message(&args.recipients, &args.subject, &files);
     send(&args.sendmail, &message)?;
-    Ok(tr!("sent to {recipients}", recipients = args.recipients.join(", ")) + "\n")
+    Ok(tr!("mail-sent", recipients = args.recipients.join(", ")) + "\n")
 }
 
 fn name_of(path: &Path) -> String {
@@ -162,11 +156,8 @@ fn file_name(name: &str) -> String {
 fn send(program: &Path, message: &str) -> Result<(), Failure> {
     let not_run = |error: io::Error| {
         failed(
-            tr!("{program} cannot be run: {error}", program = program.display(), error),
-            tr!(
-                "install a mail system that has it, such as msmtp-mta or postfix, or name it with \
-                 --sendmail"
-            ),
+            tr!("mail-sendmail-missing-cause", program = program.display(), error),
+            tr!("mail-sendmail-missing-remedy"),
         )
     };
     let mut child = Command::new(program)
@@ -184,17 +175,14 @@ fn send(program: &Path, message: &str) -> Result<(), Failure> {
         (true, Ok(())) => return Ok(()),
         (true, Err(error)) => error.to_string(),
         (false, _) => {
-            tr!("{program} failed: {status}", program = program.display(), status)
+            tr!("mail-sendmail-failed-cause", program = program.display(), status)
         }
     };
-    Err(failed(
-        why,
-        tr!("see what it wrote above, and the log of the mail system; then send it again"),
-    ))
+    Err(failed(why, tr!("mail-sendmail-failed-remedy")))
 }
 
 fn failed(why: String, remedy: &str) -> Failure {
-    let what = tr!("the mail was not sent");
+    let what = tr!("mail-not-sent");
     Failure::new(ErrorCode::Mail, what, why, remedy)
 }
 

@@ -116,7 +116,7 @@ fn parse_moment(text: &str) -> Result<Moment, String> {
     if let Ok(at) = text.parse::<Timestamp>() {
         return Ok(Moment::At(TimeZone::UTC.to_datetime(at)));
     }
-    let wrong = |_| tr!("write a duration (7d), a day (2026-12-20) or a time (2026-12-20T08:00)");
+    let wrong = |_| tr!("report-time-invalid");
     match (text, text.strip_suffix('Z')) {
         ("today", _) => Ok(Moment::Day(0)),
         ("yesterday", _) => Ok(Moment::Day(1)),
@@ -146,7 +146,7 @@ impl Clock {
         let zone = zone.map_err(|error: InvalidZone| {
             let why = error.to_string();
             let why = received(&plain(&why)).into_owned();
-            incomplete(&tr!("has a time zone that cannot be read: {why}", why))
+            incomplete(&tr!("response-time-zone-invalid", why))
         })?;
         Ok(Self { now_ms: answer.freshness.map_or(0, |freshness| freshness.now_ms), zone })
     }
@@ -202,14 +202,14 @@ impl Clock {
             _ => part_starts(&self.zone, &at, length),
         };
         let starts =
-            starts.map_err(|TimeOutOfRange| incomplete(tr!("has a time beyond the year 2999")))?;
+            starts.map_err(|TimeOutOfRange| incomplete(tr!("response-time-out-of-range")))?;
         let starts = starts.into_iter().take_while(|start| start.0 <= ms);
         Ok(starts.last().map_or(ms, |start| start.0))
     }
 
     /// Returns a footer line that names the time zone.
     pub(super) fn line(&self) -> String {
-        tr!("times of {zone}", zone = self.zone) + "\n"
+        tr!("report-time-zone", zone = self.zone) + "\n"
     }
 }
 
@@ -222,9 +222,9 @@ fn parse_interval(text: &str) -> Result<Millis, String> {
     };
     let divides_days = interval.0.is_multiple_of(Millis::minutes(15).0)
         && Millis::days(1).0.is_multiple_of(interval.0);
-    (divides_days || interval == WEEK).then_some(interval).ok_or_else(|| {
-        tr!("write week, day, or 15m, 30m, 1h …: a whole number of intervals makes 24 hours").into()
-    })
+    (divides_days || interval == WEEK)
+        .then_some(interval)
+        .ok_or_else(|| tr!("report-interval-invalid").into())
 }
 
 /// Whether it is to be a file.
@@ -249,7 +249,7 @@ fn parse_file(text: &str) -> Result<PathBuf, String> {
     SheetKind::of(&file)
         .or_else(|| proto::files::is_stream(&file).then_some(SheetKind::Csv))
         .map(|_| file)
-        .ok_or_else(|| tr!("its name must end with .csv, .xlsx or .parquet").into())
+        .ok_or_else(|| tr!("report-file-extension-invalid").into())
 }
 
 impl FileArgs {
@@ -285,12 +285,9 @@ impl FileArgs {
         let failed = |why: String| {
             Failure::new(
                 ErrorCode::Output,
-                tr!("{file} could not be written", file = file.display()),
+                tr!("report-write-failed", file = file.display()),
                 why,
-                tr!(
-                    "look at the place, or take another one; a sheet of XLSX has 1,048,576 rows at \
-                 most, CSV any number"
-                ),
+                tr!("report-write-failed-remedy"),
             )
         };
         let sheet = sheet();
@@ -325,9 +322,7 @@ impl FileArgs {
             return Ok(Some(String::new()));
         }
         let rows = sheet.rows.len();
-        Ok(Some(
-            tr!("{file}: {rows} row" | "{file}: {rows} rows", rows, file = file.display()) + "\n",
-        ))
+        Ok(Some(tr!("report-rows-written", rows, file = file.display()) + "\n"))
     }
 }
 

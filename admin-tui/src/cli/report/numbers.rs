@@ -274,7 +274,11 @@ impl Report {
     }
 
     fn start(&self, row: &Row) -> String {
-        if self.has_intervals { self.clock.text(row.from_ms) } else { tr!("all of it").into() }
+        if self.has_intervals {
+            self.clock.text(row.from_ms)
+        } else {
+            tr!("report-row-total").into()
+        }
     }
 
     /// Builds the spreadsheet, with all counters.
@@ -334,27 +338,16 @@ impl Printable for Report {
             text.push('\n');
         }
         if let Some(days) = self.compared_with {
-            text += &tr!(
-                "in brackets: the same time {days} day before"
-                    | "in brackets: the same time {days} days before",
-                days
-            );
+            text += &tr!("report-comparison-note", days);
             text.push('\n');
         }
         let calls = self.rows.iter().map(|row| u64::from(row.outgoing.calls)).sum::<u64>();
         if calls > 0 && !self.of_calls {
-            text += &tr!(
-                "{calls} call to a customer, which `--calls` shows"
-                    | "{calls} calls to customers, which `--calls` shows",
-                calls
-            );
+            text += &tr!("report-outbound-calls-note", calls);
             text.push('\n');
         }
         if !self.rows.is_empty() {
-            text += &tr!(
-                "contacts behind a number: `{command}`, with its time as --from and --to",
-                command = self.behind
-            );
+            text += &tr!("report-drill-down-hint", command = self.behind);
             text.push('\n');
         }
         text + &self.clock.line() + &self.freshness.line()

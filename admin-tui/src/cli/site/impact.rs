@@ -128,7 +128,7 @@ impl Impact {
         answer: api::GetSiteImpactResponse,
     ) -> Result<(Freshness, Self), Failure> {
         let freshness = Freshness::of(answer.freshness)?;
-        let impact = answer.impact.ok_or_else(|| incomplete(tr!("does not describe the site")))?;
+        let impact = answer.impact.ok_or_else(|| incomplete(tr!("response-lacks-site-impact")))?;
         let api::SiteImpact {
             site: _,
             state,
@@ -162,7 +162,7 @@ impl Impact {
             leader_site,
             voter_sites,
             drained_needed,
-        } = quorum.ok_or_else(|| incomplete(tr!("does not say what is left of the quorum")))?;
+        } = quorum.ok_or_else(|| incomplete(tr!("response-lacks-quorum-impact")))?;
         let quorum = Quorum {
             voters,
             needed,
@@ -213,19 +213,13 @@ impl Impact {
             ImpactScenario::WithoutSite => self.load_then,
             ImpactScenario::With => self.load_back,
         };
-        let silent = if self.silent { format!(", {}", tr!("silent")) } else { String::new() };
+        let silent = if self.silent { format!(", {}", tr!("state-silent")) } else { String::new() };
         facts
             .fact("state", format!("{}{silent}", fixed(self.state)))
             .fact("revision", self.revision.to_string())
             .fact("agents there", self.agents.words())
             .fact("work there", self.progress().words())
-            .fact(
-                "cut off with it",
-                tr!(
-                    "{count} contact of front ends there" | "{count} contacts of front ends there",
-                    count = self.cut_off
-                ),
-            )
+            .fact("cut off with it", tr!("site-ingress-contacts", count = self.cut_off))
             .fact("load", format!("{} → {}", load(self.load_now), load(then)))
             .fact("quorum", self.quorum.words())
             .fact("leader", self.progress().describe_leader());
@@ -234,24 +228,14 @@ impl Impact {
     /// Describes the effect of the loss on the site's agents.
     pub(in crate::cli) fn describe_unreachable(&self) -> String {
         let agents = self.agents.logged_in();
-        tr!(
-            "its {agents} agent is unreachable until they log in elsewhere"
-                | "its {agents} agents are unreachable until they log in elsewhere",
-            agents
-        )
+        tr!("site-agents-unreachable", agents)
     }
 
     /// Describes the available agents that the site's return adds. Returns `None` if there are
     /// none.
     pub(in crate::cli) fn describe_restored_agents(&self) -> Option<String> {
         let free = self.agents.out_of_service;
-        (free > 0).then(|| {
-            tr!(
-                "{free} free agent there gets contacts again"
-                    | "{free} free agents there get contacts again",
-                free
-            )
-        })
+        (free > 0).then(|| tr!("site-agents-restored", free))
     }
 
     /// Formats the table of affected queues.
@@ -340,31 +324,15 @@ impl Quorum {
     pub(in crate::cli) fn words(&self) -> String {
         let Self { voters, needed, answer_elsewhere: answer, kept, .. } = self;
         match kept {
-            true => tr!(
-                "kept without it: {answer} of {voters} voters answer elsewhere, {needed} are needed",
-                answer,
-                voters,
-                needed
-            ),
-            false => tr!(
-                "LOST without it: {answer} of {voters} voters answer elsewhere, {needed} are needed",
-                answer,
-                voters,
-                needed
-            ),
+            true => tr!("site-quorum-kept", answer, voters, needed),
+            false => tr!("site-quorum-lost", answer, voters, needed),
         }
     }
 
     /// Returns a warning if the nodes of drained sites must stay running.
     pub(in crate::cli) fn drained_sites_warning(&self) -> Option<String> {
         let drained = self.drained_needed.join(", ");
-        (!drained.is_empty()).then(|| {
-            tr!(
-                "do not switch off what is drained already ({drained}): with both off, THE \
-                 CLUSTER STOPS",
-                drained
-            )
-        })
+        (!drained.is_empty()).then(|| tr!("site-drained-quorum-warning", drained))
     }
 
     /// Explains why automatic failover is impossible with voters at exactly two sites. Returns
@@ -373,14 +341,7 @@ impl Quorum {
         let [one, other] = &self.voter_sites[..] else {
             return None;
         };
-        Some(tr!(
-            "automatic failover between {one} and {other} is impossible: whichever of them is left \
-             cannot tell a lost city from a broken line, and both must not decide. It needs a third \
-             place: `quorumcall cluster join-token --site PLACE --role witness` (a small machine \
-             without agents is enough)",
-            one,
-            other
-        ))
+        Some(tr!("site-two-sites-warning", one, other))
     }
 }
 
@@ -388,22 +349,13 @@ impl Progress {
     /// Describes the remaining work.
     pub(in crate::cli) fn words(&self) -> String {
         let Self { offered, talking, wrapping_up, waiting, .. } = self;
-        tr!(
-            "{offered} offered, {talking} in conversation, {wrapping_up} in wrap-up; {waiting} waits \
-             with its media there"
-                | "{offered} offered, {talking} in conversation, {wrapping_up} in wrap-up; {waiting} \
-                   wait with their media there",
-            waiting = *waiting,
-            offered,
-            talking,
-            wrapping_up
-        )
+        tr!("site-work-summary", waiting = *waiting, offered, talking, wrapping_up)
     }
 
     pub(in crate::cli) fn describe_leader(&self) -> String {
         match self.leader {
             Some(node) => node_at(node, self.leader_site.as_deref()),
-            None => tr!("NONE known").into(),
+            None => tr!("site-leader-unknown").into(),
         }
     }
 }
@@ -416,5 +368,5 @@ fn fraction(per_mille: u64) -> f64 {
 /// Formats a load as a percentage.
 pub(in crate::cli) fn load(load: Option<f64>) -> String {
     let share = |load: f64| Ratio::new((load * 1_000.0).round() as u64, 1_000);
-    load.map_or_else(|| tr!("NOBODY").into(), |load| percent(share(load)))
+    load.map_or_else(|| tr!("site-load-no-agents").into(), |load| percent(share(load)))
 }

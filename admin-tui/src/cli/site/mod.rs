@@ -198,9 +198,9 @@ impl SiteDetails {
         let site = row.ok_or_else(|| {
             Failure::new(
                 ErrorCode::NotFound,
-                tr!("there is no site {site}", site = args.site),
-                tr!("the cluster has no site with this id"),
-                tr!("`quorumcall site list` shows the sites"),
+                tr!("site-not-found", site = args.site),
+                tr!("site-not-found-cause"),
+                tr!("site-show-not-found-remedy"),
             )
         })?;
         let progress = match site.drain {
@@ -222,7 +222,7 @@ impl Printable for SiteDetails {
         let today = site.metrics.today();
         let level = percent(today.service_level().negative);
         let answered =
-            tr!("{answered} of {offered}", answered = today.answered, offered = today.offered);
+            tr!("count-answered-of-offered", answered = today.answered, offered = today.offered);
         let mut facts = Facts::default();
         facts.fact("site", &site.id).fact("name", &site.name).fact("state", site.state_text());
         if let Some(island) = &self.island {
@@ -231,7 +231,7 @@ impl Printable for SiteDetails {
         if site.state == "returning" {
             let returns = match site.returns_ms {
                 Some(at) => ahead(at, now_ms),
-                None => tr!("when an operator says so").into(),
+                None => tr!("site-return-manual").into(),
             };
             facts.fact("in service", returns);
         }
@@ -243,26 +243,17 @@ impl Printable for SiteDetails {
         }
         for Unreachable { site, until_ms } in &site.unreachable {
             let again = ahead(*until_ms, now_ms);
-            facts.fact(
-                "out of reach",
-                tr!("the phones of {site}; tried again {again}", site, again),
-            );
+            facts.fact("out of reach", tr!("site-phones-unreachable", site, again));
         }
         facts
             .fact("nodes", site.nodes_text())
             .fact("leader priority", site.leader_priority.to_string())
             .fact("agents", site.agents_by_state.words())
-            .fact(
-                "engaged",
-                tr!(
-                    "{count} contact or offer" | "{count} contacts and offers",
-                    count = site.engaged
-                ),
-            )
-            .fact("waiting", tr!("{count} with their media there", count = site.waiting))
+            .fact("engaged", tr!("site-engaged-count", count = site.engaged))
+            .fact("waiting", tr!("site-waiting-count", count = site.waiting))
             .fact("occupancy today", percent(site.load))
             .fact("answered today", answered)
-            .fact("in target today", tr!("{level} of those offered", level))
+            .fact("in target today", tr!("site-service-level", level))
             .fact("longest wait today", duration(today.wait_max_ms))
             .fact("revision", site.revision.to_string());
         format!("{}\n{}", facts.text(), self.freshness.line())

@@ -29,7 +29,7 @@ impl Impact {
         });
         let queues: Vec<_> = queues.collect();
         let total = exceeds_capacity(self.load_then)
-            .then(|| tr!("load {load}", load = load(self.load_then)));
+            .then(|| tr!("site-overload-load", load = load(self.load_then)));
         let involves_site = !queues.is_empty() || self.load_then != self.load_now;
         let parts: Vec<_> = total.into_iter().chain(queues).collect();
         (!parts.is_empty()).then(|| Overload { summary: parts.join(", "), involves_site })

@@ -57,11 +57,11 @@ impl Action {
     /// Returns the verb phrase for the confirmation prompt.
     pub(super) fn deed(self) -> &'static str {
         match self {
-            Self::Drain { .. } => tr!("drain it"),
-            Self::CancelDrain => tr!("end its drain"),
-            Self::Failover { .. } => tr!("move its work elsewhere"),
-            Self::DeclareLost => tr!("declare it lost"),
-            Self::Return => tr!("put it back into service"),
+            Self::Drain { .. } => tr!("site-confirm-drain"),
+            Self::CancelDrain => tr!("site-confirm-cancel-drain"),
+            Self::Failover { .. } => tr!("site-confirm-failover"),
+            Self::DeclareLost => tr!("site-confirm-declare-lost"),
+            Self::Return => tr!("site-confirm-return"),
         }
     }
 
@@ -128,11 +128,11 @@ impl SitePlan {
     fn change(&self) -> String {
         let site = &self.site;
         match self.action {
-            "drain" => tr!("drain of {site}", site),
-            "cancel-drain" => tr!("cancel-drain of {site}", site),
-            "failover" => tr!("failover of {site}", site),
-            "failover-unplanned" => tr!("failover-unplanned of {site}", site),
-            _ => tr!("return of {site}", site),
+            "drain" => tr!("site-change-drain", site),
+            "cancel-drain" => tr!("site-change-cancel-drain", site),
+            "failover" => tr!("site-change-failover", site),
+            "failover-unplanned" => tr!("site-change-unplanned-failover", site),
+            _ => tr!("site-change-return", site),
         }
     }
 }
@@ -141,11 +141,11 @@ impl Plan for SitePlan {
     fn name(&self) -> String {
         let site = &self.site;
         match self.action {
-            "drain" => tr!("drain {site}", site),
-            "cancel-drain" => tr!("cancel-drain {site}", site),
-            "failover" => tr!("failover {site}", site),
-            "failover-unplanned" => tr!("failover-unplanned {site}", site),
-            _ => tr!("return {site}", site),
+            "drain" => tr!("site-plan-drain", site),
+            "cancel-drain" => tr!("site-plan-cancel-drain", site),
+            "failover" => tr!("site-plan-failover", site),
+            "failover-unplanned" => tr!("site-plan-unplanned-failover", site),
+            _ => tr!("site-plan-return", site),
         }
     }
 
@@ -154,11 +154,11 @@ impl Plan for SitePlan {
         let first = failed.first()?;
         let remedy = match self.impact.quorum.two_sites_warning() {
             Some(why) if !self.impact.quorum.kept => why,
-            _ => tr!("`quorumcall site show {site}` shows the current state", site = self.site),
+            _ => tr!("site-change-blocked-remedy", site = self.site),
         };
         Some(Failure::new(
             ErrorCode::Precondition,
-            tr!("{change} is not possible now; nothing was changed", change = self.change()),
+            tr!("site-change-blocked", change = self.change()),
             plain(&first.text).into_owned(),
             remedy,
         ))
@@ -174,7 +174,7 @@ impl Plan for SitePlan {
         self.impact.tell(&mut facts, compared);
         format!(
             "{}\n{outline}\n{}\n{}\n{}",
-            tr!("plan: {plan}", plan = self.name()),
+            tr!("plan-title", plan = self.name()),
             facts.text(),
             self.impact.table(compared),
             self.freshness.line()
@@ -186,41 +186,35 @@ impl Plan for SitePlan {
     }
 
     fn sign(&self) -> String {
-        format!(
-            " {}",
-            tr!("has revision {revision} as long as it was not", revision = self.revision)
-        )
+        format!(" {}", tr!("site-revision-unchanged-hint", revision = self.revision))
     }
 
     fn overtaken(&self) -> Option<String> {
-        Some(tr!("site {site} was changed after the plan was made", site = self.site))
+        Some(tr!("site-plan-stale", site = self.site))
     }
 
     fn doubt(&self) -> String {
-        tr!("whether {change} was carried out", change = self.change())
+        tr!("site-change-in-doubt", change = self.change())
     }
 }
 
 fn preconditions(action: Action, impact: &Impact, leaves_callbacks: bool) -> Vec<Precondition> {
     let state = impact.state;
     let works = |holds, text: String| Precondition { holds, text };
-    let is_so = || tr!("it is {state}", state = fixed(state));
-    let quorum = || works(impact.quorum.kept, tr!("quorum {state}", state = impact.quorum.words()));
+    let is_so = || tr!("site-check-state", state = fixed(state));
+    let quorum =
+        || works(impact.quorum.kept, tr!("plan-check-quorum", state = impact.quorum.words()));
     let can_drain = || match state {
-        "lost" => works(false, tr!("it is lost: it has no work that it could finish").into()),
-        "draining" | "drained" => works(
-            false,
-            tr!(
-                "it is {state} already: cancel that drain first, or return the site",
-                state = fixed(state)
-            ),
-        ),
+        "lost" => works(false, tr!("site-check-lost-cannot-drain").into()),
+        "draining" | "drained" => {
+            works(false, tr!("site-check-already-draining", state = fixed(state)))
+        }
         _ => works(true, is_so()),
     };
     match action {
         Action::Drain { deadline, expiry, .. } => {
             let text = tr!(
-                "the cordon stands for {expiry}, the deadline is in {deadline}",
+                "site-check-drain-times",
                 expiry = duration(expiry.0),
                 deadline = duration(deadline.0)
             );
@@ -229,7 +223,7 @@ fn preconditions(action: Action, impact: &Impact, leaves_callbacks: bool) -> Vec
         Action::Failover { .. } => vec![can_drain(), quorum()],
         // Declaring it lost again would change nothing.
         Action::DeclareLost if state == "lost" && !leaves_callbacks => {
-            vec![works(false, tr!("it is lost already").into())]
+            vec![works(false, tr!("site-check-already-lost").into())]
         }
         Action::DeclareLost => {
             let is_silent = impact.silent || state == "lost";
@@ -237,33 +231,29 @@ fn preconditions(action: Action, impact: &Impact, leaves_callbacks: bool) -> Vec
             // this only if a drain keeps the site out of service.
             let has_drain = matches!(state, "draining" | "drained");
             let heard = match is_silent {
-                true => tr!("its nodes do not answer"),
-                false if has_drain => tr!("its nodes answer"),
-                false => tr!(
-                    "its nodes answer: fail over without --unplanned, which moves its work away"
-                ),
+                true => tr!("site-check-nodes-unreachable"),
+                false if has_drain => tr!("site-check-nodes-reachable"),
+                false => tr!("site-check-use-planned-failover"),
             };
             vec![works(true, is_so()), quorum(), works(is_silent || has_drain, heard.into())]
         }
         Action::CancelDrain => {
             let has = impact.drain.is_some();
-            let text = if has { tr!("it has a drain") } else { tr!("it has no drain") };
+            let text = if has { tr!("site-check-has-drain") } else { tr!("site-check-no-drain") };
             vec![works(has, text.into())]
         }
         Action::Return => {
             let may = matches!(state, "returning" | "draining" | "drained");
             let text = match state {
-                "lost" => {
-                    tr!("it is lost: it comes back when its nodes answer and have caught up").into()
-                }
+                "lost" => tr!("site-check-lost-cannot-return").into(),
                 _ if may => is_so(),
                 _ => {
-                    tr!("it is {state}: there is nothing to return from", state = fixed(state))
+                    tr!("site-check-nothing-to-return", state = fixed(state))
                 }
             };
             let heard = match impact.silent {
-                true => tr!("its nodes do not answer"),
-                false => tr!("its nodes answer"),
+                true => tr!("site-check-nodes-unreachable"),
+                false => tr!("site-check-nodes-reachable"),
             };
             vec![works(may, text), works(!impact.silent, heard.into())]
         }
@@ -284,67 +274,46 @@ fn consequences(
             all.extend(drain_consequences(impact, leads, deadline, expiry));
             if callback {
                 all.push(tr!(
-                    "calls and chats that wait then with their media there are called back ({count} \
-                     waits now)"
-                        | "calls and chats that wait then with their media there are called back \
-                           ({count} wait now)",
+                    "site-effect-callbacks",
                     count = forecast.map_or(impact.waiting.into(), Forecast::called_back)
                 ));
             }
             all.push(match force {
                 true => tr!(
-                    "CONVERSATIONS ARE CUT at the deadline ({talking} now, and {wrapping_up} in wrap-up)",
+                    "site-effect-disconnect",
                     talking = impact.talking,
                     wrapping_up = impact.wrapping_up
                 ),
-                false => {
-                    tr!("conversations are never cut, and go on after the deadline").into()
-                }
+                false => tr!("site-effect-conversations-continue").into(),
             });
         }
         Action::Failover { deadline, expiry } => {
             all.extend(drain_consequences(impact, leads, deadline, expiry));
-            let spared =
-                tr!("conversations are never cut: once it is drained, it can be switched off");
+            let spared = tr!("site-effect-shut-down-when-drained");
             all.push(spared.into());
-            all.push(tr!("it comes back with `quorumcall site return {site}`", site));
+            all.push(tr!("site-effect-manual-return", site));
         }
-        Action::CancelDrain => all.push(tr!("it gets work again").into()),
+        Action::CancelDrain => all.push(tr!("site-effect-routing-resumes").into()),
         Action::DeclareLost => {
             all.push(impact.describe_unreachable());
-            all.push(tr!(
-                "{offered} offer goes back to its place at once"
-                    | "{offered} offers go back to their places at once",
-                offered = impact.offered
-            ));
-            all.push(tr!(
-                "{talking} conversation goes on if its talk path is up, and counts as an orphan"
-                    | "{talking} conversations go on if their talk path is up, and count as orphans",
-                talking = impact.talking
-            ));
+            all.push(tr!("site-effect-offers-requeued", offered = impact.offered));
+            all.push(tr!("site-effect-orphans", talking = impact.talking));
             all.extend(forecast.and_then(Forecast::describe_stranded));
             if leaves_callbacks {
-                let called = tr!(
-                    "another city calls the customers whom its lost connector was calling back: FIRST \
-                     MAKE SURE THAT ITS ASTERISK IS OFF"
-                );
+                let called = tr!("site-effect-callbacks-taken-over");
                 all.push(called.into());
             }
             all.push(match impact.return_after_ms {
-                Some(ms) if impact.drain.is_none() => tr!(
-                    "if its nodes answer, it comes back by itself after {time}; to keep it out, drain it",
-                    time = duration(ms)
-                ),
-                _ => tr!(
-                    "it comes back with `quorumcall site return {site}`, once its nodes answer",
-                    site
-                ),
+                Some(ms) if impact.drain.is_none() => {
+                    tr!("site-effect-automatic-return", time = duration(ms))
+                }
+                _ => tr!("site-effect-return-when-reachable", site),
             });
         }
         Action::Return => {
-            all.push(tr!("it gets work again, at once").into());
+            all.push(tr!("site-effect-routing-resumes-now").into());
             if impact.drain.is_some() {
-                all.push(tr!("its drain is over").into());
+                all.push(tr!("site-drain-ended").into());
             }
         }
     }
@@ -368,23 +337,16 @@ fn drain_consequences(
     deadline: Millis,
     expiry: Millis,
 ) -> Vec<String> {
-    let mut all = vec![tr!("no new work there from now on").to_owned()];
+    let mut all = vec![tr!("site-effect-routing-stops").to_owned()];
     if leads {
         let leader = match impact.quorum.answer_elsewhere {
-            0 => tr!("the leader is there, and STAYS: no voter answers elsewhere"),
-            _ => tr!("the leader is there: the lead goes to another city first"),
+            0 => tr!("site-effect-leader-stays"),
+            _ => tr!("site-effect-leader-moves"),
         };
         all.push(leader.into());
     }
-    all.push(tr!(
-        "in {time} what is still offered there goes back to its place ({offered} now)",
-        time = duration(deadline.0),
-        offered = impact.offered
-    ));
-    all.push(tr!(
-        "in {time} the cordon is lifted by itself, if the site is well",
-        time = duration(expiry.0)
-    ));
+    all.push(tr!("site-effect-deadline", time = duration(deadline.0), offered = impact.offered));
+    all.push(tr!("site-effect-expiry", time = duration(expiry.0)));
     all
 }
 
@@ -394,10 +356,10 @@ fn unserved_warnings(impact: &Impact) -> Vec<String> {
     let nobody: Vec<_> = nobody.map(|queue| queue.queue.as_str()).collect();
     let mut all = Vec::new();
     if !nobody.is_empty() {
-        all.push(tr!("NOBODY IS LEFT who serves {queues}", queues = nobody.join(", ")));
+        all.push(tr!("site-effect-queues-unstaffed", queues = nobody.join(", ")));
     }
     if let Some(overload) = impact.overload() {
-        all.push(tr!("OVERLOAD at the other sites: {loads}", loads = overload.summary));
+        all.push(tr!("site-effect-overload", loads = overload.summary));
     }
     all
 }

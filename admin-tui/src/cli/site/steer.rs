@@ -41,7 +41,7 @@ struct SiteOperationReport {
 
 impl Printable for SiteOperationReport {
     fn table(&self) -> String {
-        let state = self.state.map(|state| tr!("it is {state}", state = fixed(state)));
+        let state = self.state.map(|state| tr!("site-check-state", state = fixed(state)));
         let state = state.map(|state| format!("; {state}")).unwrap_or_default();
         format!("{}: {}{state}\n", self.plan.name(), self.outcome.words())
     }
@@ -65,7 +65,7 @@ pub(super) fn steer(
     let command = action.with_deadline(DEADLINE_MIN).command(site.clone(), found.revision);
     let forecast = Forecast::after(&conversation, [&command], DEADLINE_MIN);
     let plan = SitePlan::new(site, action, freshness, found, leaves_callbacks, forecast.as_ref());
-    let stale = stale(&tr!("site {site}", site), plan.revision, *expected);
+    let stale = stale(&tr!("site-named", site), plan.revision, *expected);
     let proposal = Proposal {
         text: plan.text(),
         obstacle: stale.or_else(|| plan.obstacle()),
@@ -109,22 +109,18 @@ pub(super) fn steer(
 
 /// Describes what changed since the plan was made.
 fn changes(then: &Impact, now: &Impact) -> String {
-    let mut all =
-        vec![tr!("revision {before} → {now}", before = then.revision, now = now.revision)];
+    let mut all = vec![tr!("site-diff-revision", before = then.revision, now = now.revision)];
     if then.state != now.state {
         let (before, now) = (fixed(then.state), fixed(now.state));
-        all.push(tr!("it was {before}, and is {now}", before, now));
+        all.push(tr!("site-diff-state", before, now));
     }
     match (then.drain.is_some(), now.drain.is_some()) {
-        (false, true) => all.push(tr!("somebody drains it").into()),
-        (true, false) => all.push(tr!("its drain is over").into()),
+        (false, true) => all.push(tr!("site-diff-drain-started").into()),
+        (true, false) => all.push(tr!("site-drain-ended").into()),
         _ => {}
     }
     if all.len() == 1 {
-        let reason = tr!(
-            "another city went out of service, its configuration was changed, or it was drained and \
-             returned meanwhile"
-        );
+        let reason = tr!("site-diff-other");
         all.push(reason.into());
     }
     all.join("; ")

@@ -35,9 +35,9 @@ async fn follow(client: Client, site: &SiteId, terminal: &mut dyn Terminal) -> R
     let stop = Stop::listen().map_err(|error| {
         Failure::new(
             ErrorCode::System,
-            tr!("the drain of {site} cannot be followed; it continues", site),
-            tr!("the system gives this program no signals: {error}", error),
-            tr!("`quorumcall site show {site}` shows how far it has come", site),
+            tr!("drain-wait-failed", site),
+            tr!("signal-handler-failed", error),
+            tr!("drain-wait-failed-remedy", site),
         )
     })?;
     let ask = api::GetSiteImpactRequest { linearizable: true, site: site.to_string() };
@@ -59,7 +59,7 @@ async fn follow(client: Client, site: &SiteId, terminal: &mut dyn Terminal) -> R
             }
             Err(ClientError::Unavailable { last, .. }) => {
                 let why = received(&last);
-                tr!("no answer, asking again; the drain continues: {why}", why = plain(&why))
+                tr!("drain-wait-retrying", why = plain(&why))
             }
             Err(error) => return Err(error.into()),
         };
@@ -80,10 +80,10 @@ fn drain_progress(now: &Impact) -> String {
     match &now.drain {
         Some(drain) if !drain.deadline_passed => {
             // Omit the remaining time, which would print a new line every second.
-            let deadline = tr!("deadline {time}", time = time(drain.deadline_ms));
+            let deadline = tr!("drain-deadline", time = time(drain.deadline_ms));
             format!("{left}; {deadline}")
         }
-        Some(_) => format!("{left}; {}", tr!("the deadline has passed")),
+        Some(_) => format!("{left}; {}", tr!("drain-wait-deadline-passed")),
         None => left,
     }
 }
@@ -91,24 +91,17 @@ fn drain_progress(now: &Impact) -> String {
 fn not_drained(site: &SiteId, state: &'static str) -> Failure {
     Failure::new(
         ErrorCode::NotDrained,
-        tr!("the drain of {site} ended before the site was drained", site),
-        tr!(
-            "the site is {state}: somebody cancelled it, it expired, or the site was lost",
-            state = fixed(state)
-        ),
-        tr!("`quorumcall site show {site}` shows what is true now", site),
+        tr!("drain-ended-early", site),
+        tr!("drain-ended-early-cause", state = fixed(state)),
+        tr!("drain-ended-early-remedy", site),
     )
 }
 
 fn interrupted(site: &SiteId) -> Failure {
     Failure::new(
         ErrorCode::Interrupted,
-        tr!("the drain of {site} continues; this program stopped following it", site),
-        tr!("Ctrl-C or SIGTERM ends this program, not what belongs to the cluster"),
-        tr!(
-            "`quorumcall site show {site}` shows how far it has come, `quorumcall site cancel-drain \
-             {site}` ends it",
-            site
-        ),
+        tr!("drain-wait-interrupted", site),
+        tr!("follow-interrupted-cause"),
+        tr!("drain-wait-interrupted-remedy", site),
     )
 }

@@ -57,20 +57,17 @@ impl Printable for Summary {
     fn table(&self) -> String {
         let mut facts = Facts::default();
         let key = match self.authority {
-            true => tr!("its key is in it, sealed by a passphrase"),
-            false => tr!("not in it: after a restore everybody needs a new identity"),
+            true => tr!("backup-ca-key-included"),
+            false => tr!("backup-ca-key-missing"),
         };
         facts
-            .fact("backup", tr!("{file} ({bytes} bytes)", file = self.file, bytes = self.bytes))
+            .fact("backup", tr!("backup-file-size", file = self.file, bytes = self.bytes))
             .fact("cluster", format!("{} ({})", self.name, self.id))
-            .fact(
-                "taken",
-                tr!("{time}, from node {node}", time = time(self.taken_ms), node = self.node),
-            )
+            .fact("taken", tr!("backup-taken-at", time = time(self.taken_ms), node = self.node))
             .fact(
                 "state",
                 tr!(
-                    "{hash} at entry {index}, term {term}",
+                    "backup-state-hash",
                     hash = self.state_hash,
                     index = self.index,
                     term = self.term
@@ -80,27 +77,20 @@ impl Printable for Summary {
             .fact("contacts", self.contacts.to_string())
             .fact("agents", self.agents.to_string())
             .fact("queues", self.queues.to_string())
-            .fact(
-                "sites",
-                tr!("{sites}, with {nodes} nodes", sites = self.sites, nodes = self.nodes),
-            )
+            .fact("sites", tr!("backup-sites-and-nodes", sites = self.sites, nodes = self.nodes))
             .fact(
                 "records",
-                tr!(
-                    "{bytes} bytes in files: {files}",
-                    bytes = self.record_bytes,
-                    files = self.segments
-                ),
+                tr!("backup-records-size", bytes = self.record_bytes, files = self.segments),
             )
             .fact("authority", key)
             .fact(
                 "encrypted",
                 match self.encrypted {
-                    true => tr!("all of it, by the passphrase"),
-                    false => tr!("no: customers' numbers are in it in clear text"),
+                    true => tr!("backup-encrypted-yes"),
+                    false => tr!("backup-encrypted-no"),
                 },
             )
-            .fact("rules", tr!("version {version}", version = self.version));
+            .fact("rules", tr!("feature-level-numbered", version = self.version));
         facts.text()
     }
 }
@@ -112,9 +102,9 @@ pub(super) fn open(path: &Path) -> Result<File, Failure> {
         false => Ok(file),
         true => Err(Failure::new(
             ErrorCode::InvalidArgument,
-            tr!("{file} cannot be read", file = path.display()),
-            tr!("a backup is binary data, and the input is a terminal"),
-            tr!("name a file, or use a pipe or a redirection"),
+            tr!("file-read-failed", file = path.display()),
+            tr!("backup-input-is-terminal"),
+            tr!("backup-terminal-remedy"),
         )),
     }
 }
@@ -182,8 +172,9 @@ impl<'a> Verifier<'a> {
             match item {
                 Item::Head(found) => *head = Some(found),
                 Item::State(bytes) => {
-                    let so_far =
-                        restorer.take().ok_or(BackupReadError::State(tr!("it is torn").into()))?;
+                    let so_far = restorer
+                        .take()
+                        .ok_or(BackupReadError::State(tr!("backup-data-truncated").into()))?;
                     let more = so_far.push(&bytes);
                     *restorer = Some(more.map_err(|why| BackupReadError::State(why.to_string()))?);
                 }
@@ -204,10 +195,10 @@ impl<'a> Verifier<'a> {
         let bad = |why: &str| damaged(path, why);
         let bad_state = |why: &str| damaged_state(path, why);
         reader.finish().map_err(|why| bad(&why.to_string()))?;
-        let centre = restorer.ok_or_else(|| bad(tr!("its state is torn")))?.finish();
+        let centre = restorer.ok_or_else(|| bad(tr!("backup-state-truncated")))?.finish();
         let centre = centre.map_err(|why| bad_state(&why.to_string()))?;
-        let head: BackupHead = head.ok_or_else(|| bad(tr!("it has no head")))?;
-        let log_id = head.log_id.ok_or_else(|| bad(tr!("it is of no place in the log")))?;
+        let head: BackupHead = head.ok_or_else(|| bad(tr!("backup-header-missing")))?;
+        let log_id = head.log_id.ok_or_else(|| bad(tr!("backup-log-position-missing")))?;
         let (contacts, agents, queues, sites) = centre.counts();
         Ok(Summary {
             file: path.display().to_string(),
@@ -235,7 +226,7 @@ impl<'a> Verifier<'a> {
 }
 
 fn damaged_state(path: &Path, why: &str) -> Failure {
-    damaged(path, &tr!("its state: {why}", why = received(why)))
+    damaged(path, &tr!("backup-state-invalid", why = received(why)))
 }
 
 impl Summary {
@@ -261,8 +252,8 @@ impl From<BadBackup> for BackupReadError {
 pub(super) fn damaged(path: &Path, why: &str) -> Failure {
     Failure::new(
         ErrorCode::BackupDamaged,
-        tr!("{file} is no backup that could be restored", file = path.display()),
+        tr!("backup-damaged", file = path.display()),
         received(why).into_owned(),
-        tr!("take another copy of it, or an older backup; look at the disk it was on"),
+        tr!("backup-damaged-remedy"),
     )
 }

@@ -68,9 +68,9 @@ impl SnapshotVerb {
         if self.inputs().filter(|path| files::is_stdin(path)).count() > 1 {
             return Err(Failure::new(
                 ErrorCode::InvalidArgument,
-                tr!("nothing was done"),
-                tr!("only one argument can be standard input"),
-                tr!("name a file for the others"),
+                tr!("error-nothing-done"),
+                tr!("stdin-used-twice-cause"),
+                tr!("stdin-used-twice-remedy"),
             ));
         }
         match self {

@@ -76,8 +76,7 @@ fn erasure_list_path(
     if given.is_some() {
         return Ok(given.cloned());
     }
-    let question =
-        tr!("List of erased customers (a file, none if nobody was erased, Enter without a list):");
+    let question = tr!("restore-erased-list-prompt");
     terminal.ask_typist(question).map(|answer| erased::named(&answer))
 }
 
@@ -124,10 +123,10 @@ pub(super) fn run(args: &RestoreArgs, terminal: &mut dyn Terminal) -> Result<Str
         passphrase = Some(ask(Opens::Key)?);
     }
     let not_restored = |why: String, remedy: &str| {
-        Failure::new(ErrorCode::NotRestored, tr!("the backup was not restored"), why, remedy)
+        Failure::new(ErrorCode::NotRestored, tr!("restore-failed"), why, remedy)
     };
     let daemon = Daemon::for_current_exe()
-        .map_err(|error| not_restored(error.to_string(), tr!("run quorumcall by its full path")))?;
+        .map_err(|error| not_restored(error.to_string(), tr!("restore-binary-path-remedy")))?;
     let mut command = daemon.command("restore");
     command.arg(backup_path).arg("--data").arg(&args.data);
     command.args(["--site", args.site.as_str(), "--listen", &args.listen]);
@@ -140,7 +139,7 @@ pub(super) fn run(args: &RestoreArgs, terminal: &mut dyn Terminal) -> Result<Str
     for (name, value) in options {
         command.args(value.into_iter().flat_map(|value| [name, value]));
     }
-    let system = |error: io::Error| not_restored(error.to_string(), tr!("try again"));
+    let system = |error: io::Error| not_restored(error.to_string(), tr!("remedy-try-again"));
     if let Some(authority) = &args.authority {
         command.arg("--authority").arg(inherited.argument(authority).map_err(system)?);
     }
@@ -163,10 +162,9 @@ pub(super) fn run(args: &RestoreArgs, terminal: &mut dyn Terminal) -> Result<Str
     let status = child.wait().map_err(system)?;
     match status.success() {
         true => Ok(String::new()),
-        false => Err(not_restored(
-            tr!("`quorumcall node restore` ended with {status}", status),
-            tr!("do what it says above"),
-        )),
+        false => {
+            Err(not_restored(tr!("restore-exit-status", status), tr!("restore-see-above-remedy")))
+        }
     }
 }
 

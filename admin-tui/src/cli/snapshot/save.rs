@@ -70,26 +70,26 @@ pub(super) fn run(
     if needs_no_passphrase && passphrase_file.is_some() {
         return Err(Failure::new(
             ErrorCode::InvalidArgument,
-            tr!("no backup was taken"),
-            tr!("with --without-authority alone, the passphrase would protect nothing"),
-            tr!("add --encrypt, or leave out --passphrase-file"),
+            tr!("backup-not-created"),
+            tr!("backup-passphrase-unused-cause"),
+            tr!("backup-passphrase-unused-remedy"),
         ));
     }
     if files::is_stdout(path) && is_stdout_closed() {
         return Err(Failure::new(
             ErrorCode::Output,
-            tr!("no backup was taken"),
-            tr!("standard output is closed or discarded"),
-            tr!("name a file, or use a pipe or a redirection"),
+            tr!("backup-not-created"),
+            tr!("backup-stdout-closed"),
+            tr!("backup-terminal-remedy"),
         ));
     }
     // Check this before prompting for a passphrase.
     if files::would_overwrite(path) && !force {
         return Err(Failure::new(
             ErrorCode::FileExists,
-            tr!("no backup was taken"),
-            tr!("{file} is there already", file = path.display()),
-            tr!("name another file, or --force to replace it"),
+            tr!("backup-not-created"),
+            tr!("backup-file-exists", file = path.display()),
+            tr!("backup-file-exists-remedy"),
         ));
     }
     let passphrase = match passphrase_file {
@@ -103,12 +103,7 @@ pub(super) fn run(
             }
             None => {
                 // An unattended backup without the key is better than none.
-                terminal.say(tr!(
-                    "warning: this backup does not include the authority's key, because there is \
-                     no passphrase to seal it: after a restore everybody needs a new identity. \
-                     --passphrase-file FILE or QUORUMCALL_PASSPHRASE_FILE includes the key; \
-                     --without-authority leaves it out without this warning"
-                ));
+                terminal.say(tr!("backup-no-passphrase-warning"));
                 None
             }
         },
@@ -121,7 +116,7 @@ pub(super) fn run(
     let seals = passphrase.as_deref().filter(|_| !without_authority);
     let mut backup = conversation
         .ask(|client| async move { client.backup_with_ca_key_if_available(seals, reason).await })?;
-    terminal.say(&tr!("{node} sends the backup", node = backup.endpoint()));
+    terminal.say(&tr!("backup-receiving", node = backup.endpoint()));
     let mut came = Came::new(path);
     // A stream cannot be read back, so the bytes are verified as they pass.
     let mut verifier = to.part.output().is_direct().then(|| Verifier::new(path));
@@ -144,16 +139,13 @@ pub(super) fn run(
         Some(verifier) => verifier.finish(bytes, *encrypt)?,
         None => {
             // Verify the file on disk rather than the received bytes.
-            terminal.say(tr!("checks what was written"));
+            terminal.say(tr!("backup-verifying"));
             file::read(path, part.read_back()?, || Ok(passphrase.clone().unwrap_or_default()))?
         }
     };
     part.publish()?;
     if seals.is_some() && !summary.has_ca_key() {
-        terminal.say(tr!(
-            "warning: this backup does not include the CA key, because no reachable node has it. \
-             Restore it with --authority and your offline copy of the key"
-        ));
+        terminal.say(tr!("backup-ca-key-unavailable-warning"));
     }
     Ok(keep_stdout_for_data(path, print(&summary, options.output)?.into(), terminal))
 }
@@ -175,9 +167,9 @@ impl To {
         if part.output().is_terminal() {
             return Err(Failure::new(
                 ErrorCode::InvalidArgument,
-                tr!("no backup was taken"),
-                tr!("a backup is binary data, and the output is a terminal"),
-                tr!("name a file, or use a pipe or a redirection"),
+                tr!("backup-not-created"),
+                tr!("backup-output-is-terminal"),
+                tr!("backup-terminal-remedy"),
             ));
         }
         let begun = passphrase.map(|passphrase| Encrypter::begin(passphrase.as_bytes()));
@@ -244,7 +236,7 @@ impl<'a> Came<'a> {
             let megabytes = |bytes: u64| bytes / 1_000_000;
             let (done, all) = self.records;
             let text = tr!(
-                "{sum} MB so far, of records {done} of {all} MB",
+                "backup-progress",
                 sum = megabytes(self.bytes),
                 done = megabytes(done),
                 all = megabytes(all)

@@ -13,11 +13,9 @@ use crate::terminal::Terminal;
 fn refused(why: String) -> Failure {
     Failure::new(
         ErrorCode::Passphrase,
-        tr!("the passphrase cannot be used"),
+        tr!("passphrase-invalid"),
         why,
-        tr!("choose 12 to 1,024 bytes, because anybody who has the file can keep trying; \
-             --passphrase-file FILE or QUORUMCALL_PASSPHRASE_FILE names a file whose first line is \
-             read"),
+        tr!("passphrase-invalid-remedy"),
     )
 }
 
@@ -25,18 +23,18 @@ fn refused(why: String) -> Failure {
 pub(super) fn wrong(path: &Path) -> Failure {
     Failure::new(
         ErrorCode::Passphrase,
-        tr!("{file} cannot be read", file = path.display()),
-        tr!("it is encrypted by another passphrase, or its beginning is damaged"),
-        tr!("give the right one: without it nobody can read the backup"),
+        tr!("file-read-failed", file = path.display()),
+        tr!("passphrase-wrong-cause"),
+        tr!("passphrase-wrong-remedy"),
     )
 }
 
 fn interrupted() -> Failure {
     Failure::new(
         ErrorCode::Interrupted,
-        tr!("nothing was done"),
-        tr!("Ctrl-C at a question"),
-        tr!("run the command again"),
+        tr!("error-nothing-done"),
+        tr!("passphrase-prompt-interrupted"),
+        tr!("remedy-run-again"),
     )
 }
 
@@ -84,8 +82,8 @@ pub(super) fn from_file(path: &Path) -> Result<String, Failure> {
 }
 
 fn wrong_encoding() -> Failure {
-    let why = tr!("its file is neither UTF-8 nor UTF-16 with a byte-order mark");
-    Failure { remedy: tr!("save it as UTF-8").into(), ..refused(why.into()) }
+    let why = tr!("passphrase-file-encoding");
+    Failure { remedy: tr!("file-not-utf8-remedy").into(), ..refused(why.into()) }
 }
 
 /// Normalises the passphrase for a new backup. Rejects control characters, which could not be
@@ -106,7 +104,7 @@ pub(super) fn prompt_passphrase(
     twice: bool,
 ) -> Result<String, Failure> {
     if !terminal.is_attended() {
-        return Err(refused(tr!("there is no terminal to type it at").into()));
+        return Err(refused(tr!("passphrase-no-terminal").into()));
     }
     let mut ask = |question: &str| {
         terminal.ask_secret(question).map_err(|error| match error.kind() {
@@ -115,11 +113,11 @@ pub(super) fn prompt_passphrase(
         })
     };
     let said = validate_passphrase(ask(match what {
-        Opens::Key => tr!("Passphrase for the authority's key:"),
-        Opens::Backup => tr!("Passphrase of the backup:"),
+        Opens::Key => tr!("passphrase-prompt-ca-key"),
+        Opens::Backup => tr!("passphrase-prompt-backup"),
     })?)?;
-    if twice && ask(tr!("Once more:"))? != said {
-        return Err(refused(tr!("the two entries differ").into()));
+    if twice && ask(tr!("passphrase-prompt-confirm"))? != said {
+        return Err(refused(tr!("passphrase-mismatch").into()));
     }
     Ok(said)
 }
@@ -127,6 +125,6 @@ pub(super) fn prompt_passphrase(
 fn validate_passphrase(text: String) -> Result<String, Failure> {
     match BYTES.contains(&text.len()) || BYTES.contains(&normalise(&text).len()) {
         true => Ok(text),
-        false => Err(refused(tr!("it has {bytes} bytes", bytes = text.len()))),
+        false => Err(refused(tr!("passphrase-length", bytes = text.len()))),
     }
 }

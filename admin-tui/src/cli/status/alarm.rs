@@ -10,12 +10,12 @@ pub(super) fn summary(alarms: &[AlarmRow]) -> Option<String> {
     let critical = alarms.iter().filter(is_urgent).count();
     let others = alarms.len() - shelved - critical;
     let counts = [
-        (critical, tr!("{count} CRITICAL", count = critical)),
-        (others, tr!("{count} to be seen", count = others)),
-        (shelved, tr!("{count} shelved", count = shelved)),
+        (critical, tr!("status-alarms-critical", count = critical)),
+        (others, tr!("status-alarms-other", count = others)),
+        (shelved, tr!("status-alarms-shelved", count = shelved)),
     ];
     let counts = counts.into_iter().filter(|(count, _)| *count > 0);
     let counts: Vec<_> = counts.map(|(_, words)| words).collect();
-    let see = tr!("see `quorumcall alarm list`");
+    let see = tr!("status-alarms-hint");
     (!counts.is_empty()).then(|| format!("{}; {see}", counts.join(", ")))
 }

@@ -124,25 +124,20 @@ impl IslandRow {
 
     /// Summarises the island's activity, such as `12 calls, 5 agents; 31 to hand back`.
     pub(crate) fn progress(&self) -> String {
-        let left = tr!("{count} to hand back", count = self.to_give_back);
+        let left = tr!("island-left-to-merge", count = self.to_give_back);
         if self.state != "serves" {
             return left;
         }
-        let calls = tr!("{count} call" | "{count} calls", count = self.contacts);
-        let agents = tr!("{count} agent" | "{count} agents", count = self.agents);
+        let calls = tr!("island-call-count", count = self.contacts);
+        let agents = tr!("island-agent-count", count = self.agents);
         format!("{calls}, {agents}; {left}")
     }
 
     pub(crate) fn words(&self) -> String {
         let (site, progress) = (&self.site, self.progress());
         match self.state {
-            "serves" => tr!(
-                "ISLAND of {site} since {time}: {progress}",
-                site,
-                time = time(self.began_ms),
-                progress
-            ),
-            _ => tr!("{site} is no island any more: {progress}", site, progress),
+            "serves" => tr!("island-status-active", site, time = time(self.began_ms), progress),
+            _ => tr!("island-status-ended", site, progress),
         }
     }
 }

@@ -98,7 +98,7 @@ impl LinkRow {
         let pairs = Self::pairs(lines);
         let more = pairs.len().saturating_sub(PAIRS_MAX);
         let words = pairs.into_iter().take(PAIRS_MAX).map(|pair| pair.words);
-        let more = (more > 0).then(|| tr!("{count} more", count = more));
+        let more = (more > 0).then(|| tr!("list-count-more", count = more));
         let words: Vec<_> = words.chain(more).collect();
         (!words.is_empty()).then(|| words.join(", "))
     }
@@ -147,10 +147,10 @@ impl Pair {
         let works = LinkPairState::Works(Reverse(us));
         let (state, words) = match (there.state, back.state) {
             (BROKEN, LINK_UP) => {
-                (LinkPairState::OneWay, tr!("{from} cannot reach {to}", from = one, to = other))
+                (LinkPairState::OneWay, tr!("status-link-one-way", from = one, to = other))
             }
             (LINK_UP, BROKEN) => {
-                (LinkPairState::OneWay, tr!("{from} cannot reach {to}", from = other, to = one))
+                (LinkPairState::OneWay, tr!("status-link-one-way", from = other, to = one))
             }
             (BROKEN, _) | (_, BROKEN) => (LinkPairState::Broken, format!("{one} × {other}")),
             (LINK_UP, LINK_UP) => (works, format!("{one} – {time} – {other}")),

@@ -38,7 +38,7 @@ pub(super) fn read_cluster_linearizable(
     conversation: &ClusterConnection,
 ) -> Result<api::ClusterStatus, Failure> {
     let cluster = conversation.read(api::GetClusterRequest { linearizable: true })?.cluster;
-    cluster.ok_or_else(|| incomplete(tr!("does not describe the cluster")))
+    cluster.ok_or_else(|| incomplete(tr!("response-missing-cluster")))
 }
 
 /// Queries the reachable nodes for islands. Addresses the member nodes, since an island itself
@@ -51,8 +51,8 @@ fn islands(options: &Options) -> Result<Islands, Failure> {
 /// Formats a node as `node 3 (lviv)`, or `node 3` if `site` is `None`.
 pub(super) fn node_at(node: u64, site: Option<&str>) -> String {
     match site {
-        Some(site) => tr!("node {node} ({site})", node, site),
-        None => tr!("node {node}", node),
+        Some(site) => tr!("status-node-at-site", node, site),
+        None => tr!("node-numbered", node),
     }
 }
 
@@ -77,14 +77,8 @@ impl RunningDrill {
     fn words(&self, now_ms: u64) -> String {
         let Self { id, site, until_ms, aborted } = self;
         match *aborted || *until_ms <= now_ms {
-            true => tr!("DRILL {id}: {site} COMES BACK; it was lost on purpose", id, site),
-            false => tr!(
-                "DRILL {id} IS RUNNING: {site} is lost on purpose until {time}; \
-                 `quorumcall drill abort {id}` ends it",
-                id,
-                site,
-                time = ahead(*until_ms, now_ms)
-            ),
+            true => tr!("status-drill-recovering", id, site),
+            false => tr!("status-drill-running", id, site, time = ahead(*until_ms, now_ms)),
         }
     }
 }
@@ -148,8 +142,7 @@ impl Status {
 
     pub(in crate::cli) fn of(answer: api::GetClusterResponse) -> Result<Self, Failure> {
         let freshness = Freshness::of(answer.freshness)?;
-        let cluster =
-            answer.cluster.ok_or_else(|| incomplete(tr!("does not describe the cluster")))?;
+        let cluster = answer.cluster.ok_or_else(|| incomplete(tr!("response-missing-cluster")))?;
         let api::ClusterStatus {
             name,
             id,
@@ -206,15 +199,15 @@ impl Status {
         (!self.decides).then(|| {
             Failure::new(
                 ErrorCode::NothingDecided,
-                tr!("the cluster decides nothing now"),
+                tr!("status-no-quorum"),
                 match &self.freshness.halted {
                     Some(_) => {
                         let node = self.freshness.node;
-                        tr!("only node {node} answers, and it has stopped", node)
+                        tr!("status-only-halted-node", node)
                     }
                     None => self.survival.no_quorum_reason(),
                 },
-                tr!("see whether its nodes run and reach each other; ask others with --endpoint"),
+                tr!("status-no-quorum-remedy"),
             )
         })
     }
@@ -231,18 +224,18 @@ impl Printable for Status {
             Some(node) => {
                 let row = self.nodes.iter().find(|row| row.id == node);
                 let leader = node_at(node, row.map(|row| row.site.as_str()));
-                let leader = tr!("{leader}, term {term}", leader, term = self.term);
+                let leader = tr!("status-leader-term", leader, term = self.term);
                 let state = row.and_then(|row| self.sites.iter().find(|site| site.id == row.site));
                 let state =
                     state.map(|site| site.state).filter(|state| DRAIN_STATES.contains(state));
                 match state.map(fixed) {
                     Some(state) => {
-                        format!("{leader}, {}", tr!("at a site that is {state}", state))
+                        format!("{leader}, {}", tr!("status-leader-site-state", state))
                     }
                     None => leader,
                 }
             }
-            None => tr!("NONE, term {term}", term = self.term),
+            None => tr!("status-no-leader-term", term = self.term),
         };
         let (hash, index) = (&self.state_hash, self.freshness.applied);
         let mut facts = Facts::default();
@@ -263,13 +256,13 @@ impl Printable for Status {
             .fact("agents", self.agents.to_string())
             .fact("queues", self.queues.to_string())
             .fact("rules", self.upgrade.after(self.rules))
-            .fact("state hash", tr!("{hash} at {index}", hash, index))
+            .fact("state hash", tr!("status-hash-at-index", hash, index))
             .fact("losses", self.survival.words(self.decides));
         if let Some(lines) = LinkRow::summary(&self.lines) {
             facts.fact("lines", lines);
         }
         if self.replay {
-            facts.fact("log time", tr!("moved by clients: this cluster is for replays and tests"));
+            facts.fact("log time", tr!("status-log-time-manual"));
         }
         format!(
             "{}\n{}\n{}\n{}{}",

@@ -183,7 +183,7 @@ impl NodeRow {
             right("HEARD"),
             right("ROUND TRIP"),
             right("CLOCK"),
-            left("PROGRAM"),
+            left("VERSION"),
             right("RULES"),
             right("DISK FREE"),
             right("CERTIFICATE"),
@@ -217,14 +217,9 @@ impl NodeRow {
             let (from, to) = row.records_missing_from_ms.zip(row.records_missing_to_ms)?;
             let (node, to) = (node_at(row.id, Some(&plain(&row.site))), time(to));
             let line = match from {
-                0 => tr!("{node} still fetches records from before {to}", node, to),
+                0 => tr!("node-fetching-records-before", node, to),
                 _ => {
-                    tr!(
-                        "{node} still fetches records from {from} to {to}",
-                        node,
-                        from = time(from),
-                        to
-                    )
+                    tr!("node-fetching-records-between", node, from = time(from), to)
                 }
             };
             Some(line + "\n")
@@ -238,8 +233,8 @@ impl NodeRow {
         let votes_as_meant = self.role == self.wished || self.wished == labels::UNKNOWN;
         let role = fixed(self.role);
         match (self.leaving, votes_as_meant) {
-            (true, _) => format!("{role} → {}", tr!("none")),
-            _ if self.is_spare => tr!("spare").into(),
+            (true, _) => format!("{role} → {}", tr!("word-none")),
+            _ if self.is_spare => tr!("node-role-spare").into(),
             (false, true) => role.into(),
             (false, false) => format!("{role} → {}", fixed(self.wished)),
         }
@@ -272,14 +267,14 @@ impl NodeRow {
     /// Formats the remaining validity of the certificate.
     pub(in crate::cli) fn certificate_text(&self, now_ms: u64) -> String {
         let left = |until: u64| match until.saturating_sub(now_ms) {
-            0 => tr!("over").into(),
+            0 => tr!("token-state-expired").into(),
             left => duration(left),
         };
         self.certificate_until_ms.map(left).unwrap_or_default()
     }
 
     pub(in crate::cli) fn last_seen_text(&self) -> String {
-        let text = |ms| tr!("{duration} ago", duration = duration(ms));
+        let text = |ms| tr!("time-ago", duration = duration(ms));
         self.heard_ms.map(text).unwrap_or_default()
     }
 
@@ -288,14 +283,16 @@ impl NodeRow {
     }
 
     pub(crate) fn clock_text(&self) -> String {
-        self.clock_error_ms.map(|ms| format!("{ms:+}{}", tr!("ms"))).unwrap_or_default()
+        self.clock_error_ms
+            .map(|ms| format!("{ms:+}{}", tr!("unit-milliseconds")))
+            .unwrap_or_default()
     }
 }
 
 /// Formats a round trip, such as `0.35ms`.
 pub(super) fn round_trip(us: u64) -> String {
     let hundredths = format!("{:02}", us % 1_000 / 10);
-    tr!("{whole}.{hundredths}ms", whole = us / 1_000, hundredths)
+    tr!("duration-fractional-milliseconds", whole = us / 1_000, hundredths)
 }
 
 #[cfg(test)]

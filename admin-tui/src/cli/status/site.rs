@@ -93,18 +93,18 @@ impl Drain {
 
     pub(in crate::cli) fn words(&self, now_ms: u64) -> String {
         let mut all = vec![match self.deadline_passed {
-            true => tr!("deadline has passed").into(),
-            false => tr!("deadline {time}", time = ahead(self.deadline_ms, now_ms)),
+            true => tr!("drain-deadline-passed").into(),
+            false => tr!("drain-deadline", time = ahead(self.deadline_ms, now_ms)),
         }];
         if self.callback {
-            all.push(tr!("who waits is called back then").into());
+            all.push(tr!("drain-then-callbacks").into());
         }
         if self.force {
-            all.push(tr!("conversations are cut then").into());
+            all.push(tr!("drain-then-disconnect").into());
         }
         all.push(match self.expired {
-            true => tr!("EXPIRED while the site was not well: its cordon stays").into(),
-            false => tr!("cordon lifts {time}", time = ahead(self.expiry_ms, now_ms)),
+            true => tr!("drain-expired-unhealthy").into(),
+            false => tr!("drain-expires", time = ahead(self.expiry_ms, now_ms)),
         });
         all.join("; ")
     }
@@ -197,7 +197,7 @@ impl SiteRow {
     /// as having no nodes.
     fn display_state(&self) -> &'static str {
         match self.nodes.is_empty() && self.state == "active" {
-            true => tr!("no nodes"),
+            true => tr!("node-list-empty"),
             false => fixed(self.state),
         }
     }
@@ -205,7 +205,7 @@ impl SiteRow {
     pub(crate) fn state_text(&self) -> String {
         let state = self.display_state();
         match self.is_unreachability_hidden() {
-            true => format!("{state}, {}", tr!("silent")),
+            true => format!("{state}, {}", tr!("state-silent")),
             false => state.into(),
         }
     }
@@ -213,7 +213,7 @@ impl SiteRow {
     /// Returns the state as a single word, for narrow lists. `silent` takes precedence, since the
     /// recorded state may be out of date.
     pub(crate) fn short_state(&self) -> &'static str {
-        if self.is_unreachability_hidden() { tr!("silent") } else { self.display_state() }
+        if self.is_unreachability_hidden() { tr!("state-silent") } else { self.display_state() }
     }
 
     pub(in crate::cli) fn table(sites: &[Self]) -> String {

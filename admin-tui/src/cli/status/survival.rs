@@ -60,38 +60,36 @@ impl Survival {
     fn missing_majority(&self) -> Option<String> {
         let (answer, voters) = (self.answering(), self.voters);
         let needed = voters / 2 + 1;
-        (answer < needed).then(|| {
-            tr!("{answer} of {voters} voters answer, {needed} are needed", answer, voters, needed)
-        })
+        (answer < needed).then(|| tr!("quorum-voters-short", answer, voters, needed))
     }
 
     /// Explains why nothing can be committed, as far as the responding node knows.
     pub(super) fn no_quorum_reason(&self) -> String {
         self.missing_majority().unwrap_or_else(|| {
             let (answer, voters) = (self.answering(), self.voters);
-            tr!("{answer} of {voters} voters answer, and none leads them", answer, voters)
+            tr!("quorum-voters-no-leader", answer, voters)
         })
     }
 
     /// Describes which site losses the cluster can survive now.
     pub(super) fn words(&self, decides: bool) -> String {
         if !decides {
-            return tr!("NOTHING IS DECIDED NOW: {why}", why = self.no_quorum_reason());
+            return tr!("quorum-lost-summary", why = self.no_quorum_reason());
         }
         let names = |nodes: &[u64]| {
             let names: Vec<_> = nodes.iter().map(|node| node_at(*node, None)).collect();
             Some(names.join(", ")).filter(|names| !names.is_empty())
         };
-        let silent = names(&self.silent).map(|nodes| tr!("{nodes} silent", nodes));
-        let behind = names(&self.catching_up).map(|nodes| tr!("{nodes} catching up", nodes));
+        let silent = names(&self.silent).map(|nodes| tr!("quorum-nodes-unreachable", nodes));
+        let behind = names(&self.catching_up).map(|nodes| tr!("quorum-nodes-catching-up", nodes));
         let silent: Vec<_> = silent.into_iter().chain(behind).collect();
         if silent.is_empty() {
             return losses(&self.why);
         }
         let silent = silent.join(", ");
-        match self.needed_now.join(&format!(" {} ", tr!("or"))).as_str() {
-            "" => tr!("any one city may be lost, although not all answer: {silent}", silent),
-            needed => tr!("THE CLUSTER STOPS IF {needed} IS ALSO LOST: {silent}", needed, silent),
+        match self.needed_now.join(&format!(" {} ", tr!("list-or"))).as_str() {
+            "" => tr!("quorum-tolerates-site-loss-degraded", silent),
+            needed => tr!("quorum-at-risk", needed, silent),
         }
     }
 }
@@ -104,7 +102,7 @@ pub(crate) fn missing_majority(nodes: &[NodeRow]) -> Option<String> {
 /// Formats the fault tolerance for display. `why` is the explanation from [`survival`].
 pub(in crate::cli) fn losses(why: &str) -> String {
     match why {
-        "" => tr!("any one city may be lost").into(),
+        "" => tr!("quorum-tolerates-site-loss").into(),
         why => received(why).into_owned(),
     }
 }

@@ -59,18 +59,13 @@ impl Progress {
 
     /// Formats the active feature level and the upgrade's progress.
     pub(in crate::cli) fn after(&self, rules: u32) -> String {
-        let now = tr!("version {rules}", rules);
+        let now = tr!("upgrade-current-level", rules);
         let then = match (self.next, self.state) {
-            (Some(next), "ready") => tr!(
-                "version {next} is ready: `quorumcall cluster finalize-upgrade` puts it in force",
-                next
-            ),
+            (Some(next), "ready") => tr!("upgrade-level-ready", next),
             (Some(next), _) => {
-                tr!("version {next} waits for {nodes}", next, nodes = named(&self.waits_for))
+                tr!("upgrade-level-blocked", next, nodes = named(&self.waits_for))
             }
-            (None, "unknown") => {
-                tr!("the node that answers does not say what programs know").into()
-            }
+            (None, "unknown") => tr!("upgrade-levels-not-reported").into(),
             (None, _) => return now,
         };
         format!("{now}; {then}")
@@ -82,8 +77,8 @@ pub(in crate::cli) fn named(nodes: &[Held]) -> String {
     let words = nodes.iter().map(|held| {
         let node = node_at(held.node, Some(&plain(&held.site)));
         match held.rules_known {
-            Some(known) => tr!("{node}, which knows version {known}", node, known),
-            None => tr!("{node}, which is not heard of", node),
+            Some(known) => tr!("upgrade-node-supports", node, known),
+            None => tr!("upgrade-node-unreachable", node),
         }
     });
     words.collect::<Vec<_>>().join("; ")

@@ -69,7 +69,7 @@ fn parse_url(text: &str) -> Result<WebUrl, String> {
 fn parse_event(text: &str) -> Result<EventName, String> {
     match event_name(text) {
         Some(name) => EventName::new(name).map_err(|why| why.to_string()),
-        None => Err(tr!("it is contact, agent or one of: {events}", events = EVENTS.join(", "))),
+        None => Err(tr!("webhook-event-invalid", events = EVENTS.join(", "))),
     }
 }
 
@@ -84,7 +84,7 @@ struct AddPlan {
 
 impl Plan for AddPlan {
     fn name(&self) -> String {
-        tr!("send events to {url}", url = self.config.url)
+        tr!("webhook-add-plan", url = self.config.url)
     }
 
     fn text(&self) -> String {
@@ -97,9 +97,9 @@ impl Plan for AddPlan {
         facts
             .fact("webhook", id.clone())
             .fact("URL", url.clone())
-            .fact("events", list(events, tr!("all")))
-            .fact("queues", list(queues, tr!("all")))
-            .fact("private addresses", list(addresses, tr!("none")));
+            .fact("events", list(events, tr!("value-all")))
+            .fact("queues", list(queues, tr!("value-all")))
+            .fact("private addresses", list(addresses, tr!("word-none")));
         facts.text()
     }
 
@@ -141,7 +141,7 @@ pub(super) fn add(
         text: plan.text(),
         report: Report::planned(plan),
         obstacle: None,
-        ask: Ask::YesOrNo(tr!("Send events to {url}?", url = url.as_str())),
+        ask: Ask::YesOrNo(tr!("webhook-add-confirm", url = url.as_str())),
         needs_reason: false,
     };
     let flow = Flow { options, consent, terminal, out: &mut io::sink() };
@@ -161,15 +161,15 @@ struct RemovalPlan {
 
 impl Plan for RemovalPlan {
     fn name(&self) -> String {
-        tr!("send no more events to {url}", url = self.config.url)
+        tr!("webhook-remove-plan", url = self.config.url)
     }
 
     fn text(&self) -> String {
         let mut facts = Facts::default();
-        facts.fact("webhook", self.config.id.clone()).fact("URL", self.config.url.clone()).fact(
-            "then",
-            tr!("what it has not taken yet is lost to it, also if it is added again"),
-        );
+        facts
+            .fact("webhook", self.config.id.clone())
+            .fact("URL", self.config.url.clone())
+            .fact("then", tr!("webhook-remove-effect"));
         facts.text()
     }
 
@@ -190,7 +190,7 @@ pub(super) fn remove(
     let expected = Some(Revision(revision));
     let act = Act {
         obstacle: None,
-        ask: Ask::YesOrNo(tr!("Send no more events to {url}?", url = plan.config.url)),
+        ask: Ask::YesOrNo(tr!("webhook-remove-confirm", url = plan.config.url)),
         needs_reason: false,
         command: ConfigCommand::DeleteWebhook { webhook: webhook.clone(), expected }.into(),
     };

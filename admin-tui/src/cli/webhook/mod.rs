@@ -132,8 +132,8 @@ impl WebhookRow {
     /// Describes any delivery problem.
     fn remark(&self) -> String {
         match (&self.sender, &self.failure) {
-            _ if self.gone => tr!("it answered 410, and gets nothing more").into(),
-            (None, _) => tr!("no gateway sends it").into(),
+            _ if self.gone => tr!("webhook-gone").into(),
+            (None, _) => tr!("webhook-no-gateway").into(),
             (Some(_), failure) => failure.clone().unwrap_or_default(),
         }
     }
@@ -186,9 +186,9 @@ fn find(
 /// Like `find`, but fails if the webhook does not exist.
 fn known(conversation: &ClusterConnection, id: &WebhookId) -> Result<stored::Webhook, Failure> {
     find(conversation, id)?.ok_or_else(|| {
-        let why = tr!("there is no {kind} {id}", kind = "webhook", id);
-        let remedy = tr!("`{command}` shows the current state", command = LOOK_UP);
-        Failure::not_found(tr!("nothing was changed"), why, remedy)
+        let why = tr!("rejection-unknown", kind = "webhook", id);
+        let remedy = tr!("remedy-check-current-state", command = LOOK_UP);
+        Failure::not_found(tr!("error-nothing-changed"), why, remedy)
     })
 }
 
@@ -203,7 +203,7 @@ fn put(
     let command = Some(config_command::Command::PutWebhook(put));
     let command = Some(any_command::Command::Config(stored::ConfigCommand { command }));
     command_from_stored(stored::AnyCommand { command })
-        .map_err(|_| incomplete(tr!("has a configuration that this program does not know")))
+        .map_err(|_| incomplete(tr!("response-unknown-configuration")))
 }
 
 #[cfg(test)]

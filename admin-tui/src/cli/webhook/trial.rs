@@ -42,7 +42,7 @@ struct WebhookTestResult {
 
 impl Printable for WebhookTestResult {
     fn table(&self) -> String {
-        format!("{}\n", tr!("{webhook} takes events", webhook = self.webhook))
+        format!("{}\n", tr!("webhook-test-passed", webhook = self.webhook))
     }
 }
 
@@ -56,14 +56,14 @@ pub(super) fn run(
     // Gateways test each revision once, so create a new revision that changes nothing else.
     let command = put(config.unwrap_or_default(), None, revision)?;
     let sent = Sent::command(conversation, &command, reason.as_ref())?;
-    sent.committed(&tr!("whether {webhook} is tried", webhook), LOOK_UP)?;
+    sent.committed(&tr!("webhook-test-in-doubt", webhook), LOOK_UP)?;
     let progress = conversation.ask(|client| wait_for_test(client, webhook, revision + 1))?;
     let Some(stored::WebhookProgress { test_failure, .. }) = progress else {
         return Err(Failure::new(
             ErrorCode::Webhook,
-            tr!("{webhook} was not tried", webhook),
-            tr!("no gateway sends it"),
-            tr!("run a gateway with [http], and give its principal the role gateway"),
+            tr!("webhook-test-not-run", webhook),
+            tr!("webhook-no-gateway"),
+            tr!("webhook-test-not-run-remedy"),
         ));
     };
     match test_failure {
@@ -71,9 +71,9 @@ pub(super) fn run(
             .map(Answer::from),
         Some(why) => Err(Failure::new(
             ErrorCode::Webhook,
-            tr!("{webhook} did not take the event", webhook),
+            tr!("webhook-test-failed", webhook),
             why,
-            tr!("look at its URL, and at the log of its receiver"),
+            tr!("webhook-test-failed-remedy"),
         )),
     }
 }

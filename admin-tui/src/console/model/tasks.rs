@@ -194,14 +194,14 @@ impl Model {
 fn summarise_outcome(text: &str, line: &[String]) -> String {
     // Skip the freshness line, which is recognised by these prefixes.
     let ages = [
-        tr!("as of {duration} ago", duration = '\n'),
-        tr!("as of {seconds} s ago", seconds = '\n'),
+        tr!("freshness-as-of-duration", duration = '\n'),
+        tr!("freshness-as-of-seconds", seconds = '\n'),
     ];
     let ages = ages.each_ref().map(|age| age.split('\n').next().unwrap_or_default());
     let is_age = |said: &str| ages.iter().any(|age| !age.is_empty() && said.starts_with(age));
     let mut lines = text.lines().filter(|said| !said.trim().is_empty() && !is_age(said));
     match (lines.next(), lines.next()) {
         (Some(one), None) => one.to_owned(),
-        _ => tr!("done: {line}", line = typed(line)),
+        _ => tr!("console-command-done", line = typed(line)),
     }
 }

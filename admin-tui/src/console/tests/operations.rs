@@ -72,7 +72,7 @@ fn expired_cordon_shows_no_remaining_time() {
             session.press("6");
             session.tell(answer.clone());
             let text = session.text();
-            assert_eq!(text.matches(tr!("expired: cordon stays")).count(), count, "{text}");
+            assert_eq!(text.matches(tr!("console-drain-expired")).count(), count, "{text}");
         });
     }
 }
@@ -91,7 +91,8 @@ fn operations_fit_standard_terminal_in_every_language() {
                 assert!(rows[count].is_empty(), "{text}");
                 for row in &rows[..count] {
                     // A node's target role does not fit.
-                    let is_node = [5, 6].iter().any(|node| row.contains(&tr!("node {node}", node)));
+                    let is_node =
+                        [5, 6].iter().any(|node| row.contains(&tr!("node-numbered", node)));
                     assert_eq!(row.contains('…'), is_node, "{text}");
                 }
             }

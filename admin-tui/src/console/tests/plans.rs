@@ -37,7 +37,11 @@ fn a_plan_at_every_size() {
                 session.press("2jd");
                 let question = Question {
                     text: plan.clone(),
-                    question: tr!("Write {name} to {deed}:", name = "kyiv", deed = tr!("drain it")),
+                    question: tr!(
+                        "confirm-type-name",
+                        name = "kyiv",
+                        deed = tr!("site-confirm-drain")
+                    ),
                     scrolled,
                     ..sample::question(1, answer)
                 };

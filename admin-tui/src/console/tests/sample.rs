@@ -490,8 +490,8 @@ pub(super) fn page() -> String {
         .fact("state", fixed("active"))
         .fact("nodes", "5")
         .fact("agents", agents.words())
-        .fact("engaged", tr!("{count} contacts and offers", count = 17))
-        .fact("waiting", tr!("{count} with their media there", count = 5));
+        .fact("engaged", tr!("site-engaged-count", count = 17))
+        .fact("waiting", tr!("site-waiting-count", count = 5));
     facts.text()
 }
 

@@ -20,7 +20,7 @@ pub(super) const LOOK: Look = Look { theme: Theme::Default, unicode: true };
 const VIEWS: [(&str, &str); 16] = [
     ("wallboard", "1"),
     ("wall", "W"),
-    ("cities", "2"),
+    ("sites", "2"),
     ("queues", "3"),
     ("contacts", "3<enter>"),
     ("agents", "4"),
@@ -398,7 +398,7 @@ fn unreachable_sites_are_not_shown_active_without_leader() {
             let mut session = Session::new(LOOK, (80, 24));
             session.tell(answer.clone());
             let text = session.text();
-            let why = tr!("there are no alarms without a leader");
+            let why = tr!("console-alarms-no-leader");
             assert!(text.contains(why) && text.contains("✖"), "{text}");
             assert!(text.lines().nth(1).is_some_and(|line| !line.ends_with('…')), "{text}");
         });

@@ -76,11 +76,15 @@ pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> 
                     lasting(model, lasts),
                     if is_long { Tone::Warning } else { Tone::Plain },
                 ),
-                styled_cell(if is_long { tr!("long") } else { "" }, Tone::Warning),
+                styled_cell(if is_long { tr!("console-filter-long") } else { "" }, Tone::Warning),
                 cell(agent.work.len().to_string()),
                 cell(agent.metrics.as_ref().map_or_else(String::new, let_ring)),
                 cell(agent.queues_text()),
-                cell(until.map(|left| tr!("in {left}", left = duration(left))).unwrap_or_default()),
+                cell(
+                    until
+                        .map(|left| tr!("console-time-left", left = duration(left)))
+                        .unwrap_or_default(),
+                ),
             ]
         }),
         nothing: "no agents match",

@@ -5,7 +5,7 @@ mod details;
 use std::borrow::Cow;
 use std::cmp::Reverse;
 
-use language::{in_context, received, tr};
+use language::{received, tr};
 use proto::stored::v1 as stored;
 use unicode_width::UnicodeWidthStr;
 
@@ -85,14 +85,8 @@ fn lost(model: &Model, board: &Board, alarm: &stored::Alarm) -> Option<String> {
     let row = board.sites.iter().find(|row| row.id == site);
     // Agents who have logged in at another site are counted there.
     Some(match row.map_or(0, |row| row.agents_by_state.unreachable) {
-        0 => tr!("{site} was lost {time} ago: nobody is offered anything there", site, time),
-        count => tr!(
-            "{site} was lost {time} ago: {count} agent there is unreachable"
-                | "{site} was lost {time} ago: {count} agents there are unreachable",
-            count,
-            site,
-            time
-        ),
+        0 => tr!("console-alarm-site-lost", site, time),
+        count => tr!("console-alarm-site-lost-agents", count, site, time),
     })
 }
 
@@ -106,17 +100,11 @@ fn behind(board: &Board, alarm: &stored::Alarm, width: u16) -> Option<String> {
     let target = row.target.percent;
     let level = queues::judged(row).per_mille()? / 10;
     let within = duration(row.target.within_ms);
-    let words = tr!(
-        "{queue}: {level} % answered within {within}, target {target} %",
-        queue,
-        level,
-        within,
-        target
-    );
+    let words = tr!("console-alarm-service-level", queue, level, within, target);
     Some(match words.width() <= usize::from(width) {
         true => words,
         false => {
-            tr!("{queue}: {level} % in {within}, target {target} %", queue, level, within, target)
+            tr!("console-alarm-service-level-short", queue, level, within, target)
         }
     })
 }
@@ -131,7 +119,7 @@ fn unserved(board: &Board, alarm: &stored::Alarm, width: u16) -> Option<String> 
     let words = unserved_message(queue, count);
     Some(match words.width() <= usize::from(width) {
         true => words,
-        false => tr!("{queue}: {count} waiting, and nobody is there", queue, count),
+        false => tr!("console-alarm-unserved", queue, count),
     })
 }
 
@@ -145,7 +133,7 @@ pub(super) fn acknowledgement_parts(
     let who = alarm.acknowledged_by.as_ref().map(|by| format!(" · {by}"));
     let since = alarm.acknowledged_since_ms.map(|since| {
         let time = lasting(model, board.now_ms(model.now).saturating_sub(since));
-        tr!("{who}, for {time}", who = "", time)
+        tr!("alarm-acknowledged-by", who = "", time)
     });
     let note = alarm.note.as_ref().map(|note| format!(": {note}"));
     [who, since, note].map(Option::unwrap_or_default)
@@ -164,16 +152,16 @@ pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> 
         };
         let symbol = look.symbol(tone);
         let state = match tone {
-            Tone::Dim => tr!("{symbol} shelved", symbol),
-            Tone::Critical => tr!("{symbol} act", symbol),
-            _ => tr!("{symbol} look", symbol),
+            Tone::Dim => tr!("console-severity-shelved", symbol),
+            Tone::Critical => tr!("console-severity-critical", symbol),
+            _ => tr!("console-severity-warning", symbol),
         };
         let known = match (alarm.shelved_until_ms, &alarm.acknowledged_by) {
             (Some(until), _) => {
-                tr!("shelved for {left}", left = duration(until.saturating_sub(now_ms)))
+                tr!("console-alarm-shelved-for", left = duration(until.saturating_sub(now_ms)))
             }
             (None, Some(by)) => holder(by, alarm.acknowledged_since_ms, now_ms),
-            (None, None) => in_context("known to: nobody").into(),
+            (None, None) => tr!("console-alarm-no-owner").into(),
         };
         vec![
             cell(&alarm.id),

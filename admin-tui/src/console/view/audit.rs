@@ -8,7 +8,7 @@ use super::shape::{Key, Shape};
 use crate::cli::Act;
 use crate::console::list::{Cell, Column, Listing, Place, cell, styled_cell, text, wide};
 use crate::console::theme::Tone;
-use crate::output::{one_of, time};
+use crate::output::time;
 use crate::reconcile::Field;
 
 /// Returns the id shared by all commands of the action, or else its log position.
@@ -38,7 +38,7 @@ fn subject(act: &Act) -> Cow<'_, str> {
     match act.others.len() {
         0 => Cow::Borrowed(&act.subject),
         others => {
-            let all = one_of(others as u64 + 1, "agent", "agents");
+            let all = tr!("island-agent-count", count = others + 1);
             act.subject.replacen(&act.about, &all, 1).into()
         }
     }
@@ -47,9 +47,9 @@ fn subject(act: &Act) -> Cow<'_, str> {
 fn outcome(act: &Act) -> Cell<'_> {
     let all = act.others.len() + 1;
     match (&act.refused, act.all().filter(|one| one.refused.is_none()).count()) {
-        (_, done) if done == all => cell(tr!("done")),
+        (_, done) if done == all => cell(tr!("word-done")),
         (Some(refused), 0) => styled_cell(&refused.code, Tone::Warning),
-        (_, done) => styled_cell(tr!("{done} of {all}", done, all), Tone::Warning),
+        (_, done) => styled_cell(tr!("console-audit-done-of-all", done, all), Tone::Warning),
     }
 }
 

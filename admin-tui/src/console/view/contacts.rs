@@ -95,7 +95,7 @@ pub(super) fn why(
         return stranded_text();
     }
     if excluded.is_empty() {
-        return tr!("Enter explains it").into();
+        return tr!("console-wait-reason-hint").into();
     }
     let told = RULES_BY_RELEVANCE
         .iter()
@@ -111,10 +111,10 @@ pub(super) fn why(
         let why = labels::short_rule(rule, about);
         match at {
             0 if of_free.is_some() => {
-                tr!("{agents} free {why}", agents = free.min(*agents), why)
+                tr!("console-wait-reason-available", agents = free.min(*agents), why)
             }
             0 => format_excluded_count(*agents, &why),
-            _ => tr!("{agents} {why}", agents, why),
+            _ => tr!("console-wait-reason-count", agents, why),
         }
     };
     let told: Vec<_> = told.take(reasons).enumerate().map(in_words).collect();
@@ -139,15 +139,15 @@ pub(crate) fn reasons(sites: &[SiteRow]) -> Vec<(&'static str, String)> {
 }
 
 fn format_excluded_count(agents: u32, why: &str) -> String {
-    tr!("{agents} agent {why}" | "{agents} agents {why}", agents, why)
+    tr!("console-wait-reason-agents", agents, why)
 }
 
 fn stranded_text() -> String {
-    tr!("its front end is gone: it keeps its place until that is back").into()
+    tr!("console-wait-reason-stranded").into()
 }
 
 fn nobody() -> String {
-    tr!("nobody who is logged in serves this queue").into()
+    tr!("console-wait-reason-no-agents").into()
 }
 
 pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> Listing<'a> {

@@ -75,12 +75,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, question: &Question) 
     let below = plan.len() - from - usize::from(room);
     window.rule(room + 1);
     if below > 0 || from > 0 {
-        let more = tr!(
-            "{from} line above, {below} below: up and down"
-                | "{from} lines above, {below} below: up and down",
-            from,
-            below
-        );
+        let more = tr!("console-dialog-scroll", from, below);
         let more = format!(" {more} ");
         window.text_right(0, room + 1, width, &more, Tone::Key);
     }
@@ -91,8 +86,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, question: &Question) 
     let is_text = match &question.answer {
         Answer::YesOrNo => {
             let (words, tone) = match question.wants_latin {
-                true => (tr!("switch to Latin letters: y or n"), Tone::Warning),
-                false => (tr!("no, unless you press y"), Tone::Plain),
+                true => (tr!("console-dialog-latin-layout"), Tone::Warning),
+                false => (tr!("console-dialog-default-no"), Tone::Plain),
             };
             field.text(0, 0, width, words, tone);
             false
@@ -112,17 +107,13 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, question: &Question) 
         Answer::YesOrNo | Answer::Secret(_) => 0,
     };
     if surplus > 0 {
-        let words = tr!(
-            "too long by {surplus} byte: use fewer words"
-                | "too long by {surplus} bytes: use fewer words",
-            surplus
-        );
+        let words = tr!("console-dialog-too-long", surplus);
         window.text(1, tall - 1, width - 1, &words, Tone::Warning);
         return;
     }
     let keys = match is_text {
-        true => [("Enter", tr!("continues")), ("Esc", tr!("does nothing"))],
-        false => [("y", tr!("yes")), ("Enter", tr!("no"))],
+        true => [("Enter", tr!("console-dialog-continue")), ("Esc", tr!("console-dialog-cancel"))],
+        false => [("y", tr!("word-yes")), ("Enter", tr!("word-no"))],
     };
     let mut x = 1;
     for (key, does) in keys {

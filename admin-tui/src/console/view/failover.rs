@@ -85,8 +85,8 @@ impl Phase {
         let (after, tone) = match at_ms {
             Some(_) if course.began_ms == 0 => (String::new(), Tone::Plain),
             Some(at) => (duration(at.saturating_sub(course.began_ms)), Tone::Plain),
-            None if course.is_over() => (tr!("never").into(), Tone::Warning),
-            None => (tr!("not yet").into(), Tone::Dim),
+            None if course.is_over() => (tr!("console-phase-never").into(), Tone::Warning),
+            None => (tr!("drill-goal-pending").into(), Tone::Dim),
         };
         Self { id, what: what.into(), at_ms, after, remark: remark.into(), hint: "", tone }
     }
@@ -114,31 +114,36 @@ fn phases(model: &Model, board: &Board, course: &Course) -> Vec<Phase> {
     if let Some(drill) = &course.drill {
         let by = &drill.by;
         let by = match &drill.reason {
-            Some(reason) => tr!("on purpose, by {by}: {reason}", by, reason),
-            None => tr!("on purpose, by {by}", by),
+            Some(reason) => tr!("console-phase-simulated-reason", by, reason),
+            None => tr!("console-phase-simulated", by),
         };
-        all.push(phase("cut-off", Some(course.began_ms), &tr!("{site} is cut off", site), &by));
+        all.push(phase(
+            "cut-off",
+            Some(course.began_ms),
+            &tr!("drill-progress-partitioned", site),
+            &by,
+        ));
     }
-    all.push(phase("silent", course.suspect_ms, &tr!("{site} is not heard of", site), ""));
+    all.push(phase("silent", course.suspect_ms, &tr!("console-phase-unreachable", site), ""));
     match &course.leader {
         Some(leader) => {
             let node = board.nodes.iter().find(|node| node.id == leader.node);
             let place = node.map(|node| format!(" ({})", node.site)).unwrap_or_default();
-            let gap = tr!("nobody led for {gap}", gap = duration(leader.gap_ms));
-            let what = format!("{}{place}", tr!("node {node} leads", node = leader.node));
+            let gap = tr!("console-phase-leader-gap", gap = duration(leader.gap_ms));
+            let what = format!("{}{place}", tr!("event-leader-elected", node = leader.node));
             all.push(phase("leader", Some(leader.at_ms), &what, &gap));
         }
         None if course.suspect_ms.is_none() && !course.is_over() => {
-            let remark = tr!("only if the leader was there");
-            all.push(phase("leader", None, tr!("another leader"), remark));
+            let remark = tr!("console-phase-leader-remark");
+            all.push(phase("leader", None, tr!("console-phase-new-leader"), remark));
         }
         // The leader that detected the failure never lost leadership.
         None => {}
     }
     all.push(first_offer(course));
     let goal_ms = detection_goal_ms(course.leader.is_some());
-    let goal = tr!("goal: {goals}", goals = duration(goal_ms));
-    let mut lost = phase("lost", course.lost_ms, &tr!("{site} counts as lost", site), &goal);
+    let goal = tr!("console-phase-goal", goals = duration(goal_ms));
+    let mut lost = phase("lost", course.lost_ms, &tr!("console-phase-lost", site), &goal);
     if let Some(at) = course.lost_ms {
         let in_time = at.saturating_sub(course.began_ms) <= goal_ms;
         lost.tone = if in_time { Tone::Good } else { Tone::Warning };
@@ -151,8 +156,8 @@ fn phases(model: &Model, board: &Board, course: &Course) -> Vec<Phase> {
         all.extend(back(model, board, course));
     }
     if let Some(drill) = &course.drill {
-        let hint = if course.is_over() { tr!("r shows it") } else { "" };
-        let report = phase("report", drill.ended_ms, tr!("the report is complete"), "");
+        let hint = if course.is_over() { tr!("console-phase-report-hint") } else { "" };
+        let report = phase("report", drill.ended_ms, tr!("console-phase-report"), "");
         all.push(Phase { hint, ..report });
     }
     all.sort_by_key(|phase| phase.at_ms.unwrap_or(u64::MAX));
@@ -163,10 +168,10 @@ fn first_offer(course: &Course) -> Phase {
     let goals = OFFER_GOALS_MS.map(|(profile, ms)| format!("{profile} {}", duration(ms)));
     let went_on = course.leader.is_none() && course.suspect_ms.is_some();
     let remark = match went_on {
-        true => tr!("another city led: offers went on").to_owned(),
-        false => tr!("goal: {goals}", goals = goals.join(", ")),
+        true => tr!("console-phase-leader-elsewhere").to_owned(),
+        false => tr!("console-phase-goal", goals = goals.join(", ")),
     };
-    let what = tr!("first offer elsewhere");
+    let what = tr!("drill-event-first-offer");
     let mut phase = Phase::new(course, "offer", course.offer_ms, what, &remark);
     if let (Some(at), false) = (course.offer_ms, went_on) {
         let after = at.saturating_sub(course.began_ms);
@@ -189,10 +194,10 @@ fn moved(course: &Course) -> Option<Phase> {
     let is_open = course.lost_ms.is_none() && !course.is_over();
     let remark = match taken_back {
         0 => String::new(),
-        count => tr!("{count} offer taken back" | "{count} offers taken back", count),
+        count => tr!("console-phase-offers-withdrawn", count),
     };
     (at_ms.is_some() || taken_back > 0 || is_open)
-        .then(|| Phase::new(course, "moved", at_ms, tr!("its calls ring elsewhere"), &remark))
+        .then(|| Phase::new(course, "moved", at_ms, tr!("console-phase-rerouted"), &remark))
 }
 
 /// Returns the phase in which the backlog present at the loss is cleared, or `None` if the site was
@@ -203,29 +208,30 @@ fn served(model: &Model, board: &Board, course: &Course) -> Option<Phase> {
     }
     // Contacts ringing at the site are requeued only once it is declared lost.
     let served = course.lost_ms.map_or(Served::NotYet, |_| model.waits.served(course.began_ms));
-    let what = tr!("all who waited are served");
+    let what = tr!("console-phase-backlog-cleared");
     let phase = |at_ms, remark: &str| Phase::new(course, "served", at_ms, what, remark);
     Some(match served {
-        Served::At(at_ms) => phase(Some(at_ms), tr!("at the latest, as seen from here")),
-        Served::Before(Some(at_ms)) => phase(Some(at_ms), tr!("at the latest, as nodes noted it")),
+        Served::At(at_ms) => phase(Some(at_ms), tr!("console-phase-bound-console")),
+        Served::Before(Some(at_ms)) => phase(Some(at_ms), tr!("console-phase-bound-nodes")),
         Served::Before(None) => Phase {
             after: String::new(),
             tone: Tone::Plain,
-            ..phase(None, tr!("before this console looked"))
+            ..phase(None, tr!("console-phase-before-console"))
         },
         Served::NotYet => {
             let stranded: u64 = board.queues.iter().map(|queue| u64::from(queue.stranded)).sum();
             let remark = match (stranded, longest(board)) {
                 (0, Some((queue, wait))) => {
-                    tr!("the first in {queue}: {wait}", queue, wait = duration(wait))
+                    tr!("console-phase-longest-wait", queue, wait = duration(wait))
                 }
                 (0, None) => String::new(),
-                (count, _) => tr!(
-                    "{count} contact without front end" | "{count} contacts without front end",
-                    count
-                ),
+                (count, _) => tr!("console-phase-stranded", count),
             };
-            Phase { after: tr!("not yet").into(), tone: Tone::Dim, ..phase(None, &remark) }
+            Phase {
+                after: tr!("drill-goal-pending").into(),
+                tone: Tone::Dim,
+                ..phase(None, &remark)
+            }
         }
     })
 }
@@ -239,19 +245,19 @@ fn longest(board: &Board) -> Option<(&str, u64)> {
 /// Returns the phase in which a drill's simulated failure ends.
 fn over(course: &Course, now_ms: u64) -> Option<Phase> {
     let drill = course.drill.as_ref()?;
-    let what = tr!("the failure is over");
+    let what = tr!("console-phase-failure-ended");
     let phase = |at_ms, remark: &str| Phase::new(course, "over", at_ms, what, remark);
     Some(match &drill.aborted {
         Some(aborted) => {
             let (by, why) = (&aborted.by, received(&aborted.why));
-            let remark = tr!("ended early by {by}: {why}", by, why);
+            let remark = tr!("console-phase-aborted", by, why);
             Phase { tone: Tone::Warning, ..phase(Some(aborted.at_ms), &remark) }
         }
         None if drill.until_ms <= now_ms => phase(Some(drill.until_ms), ""),
         None => {
             let left = duration((drill.until_ms - now_ms).next_multiple_of(1_000));
-            let hint = tr!("c ends it before");
-            Phase { after: tr!("in {left}", left), hint, ..phase(None, "") }
+            let hint = tr!("console-phase-abort-hint");
+            Phase { after: tr!("console-time-left", left), hint, ..phase(None, "") }
         }
     })
 }
@@ -259,18 +265,20 @@ fn over(course: &Course, now_ms: u64) -> Option<Phase> {
 /// Returns the phases of the site's return to service.
 fn back(model: &Model, board: &Board, course: &Course) -> [Phase; 2] {
     let site = &course.site;
-    let back = tr!("{site} is back", site);
-    let what = tr!("{site} is in service", site);
+    let back = tr!("event-site-returning", site);
+    let what = tr!("event-site-in-service", site);
     let mut active = Phase::new(course, "active", course.active_ms, &what, "");
     let row = board.sites.iter().find(|row| row.id == *site && row.state == "returning");
     if let (Some(row), None) = (row, course.active_ms) {
         match row.returns_ms {
             Some(at) => {
                 let left = at.saturating_sub(board.now_ms(model.now));
-                active.after = tr!("in {left}", left = duration(left.next_multiple_of(1_000)));
+                active.after =
+                    tr!("console-time-left", left = duration(left.next_multiple_of(1_000)));
             }
             None => {
-                (active.remark, active.hint) = (tr!("by hand").to_owned(), tr!("r in cities (2)"));
+                (active.remark, active.hint) =
+                    (tr!("console-phase-manual").to_owned(), tr!("console-phase-return-hint"));
             }
         }
     }
@@ -425,22 +433,21 @@ fn state(model: &Model, board: &Board, course: &Course) -> (String, Tone) {
         return match course.active_ms {
             Some(at) => {
                 let lasted = duration(at.saturating_sub(course.began_ms));
-                (tr!("{site} was not in service for {lasted}", site, lasted), Tone::Plain)
+                (tr!("console-outage-lasted", site, lasted), Tone::Plain)
             }
             None => {
-                let line = tr!("{site} is {state}: not in service for {lasts}", site, state, lasts);
+                let line = tr!("console-outage-ongoing", site, state, lasts);
                 (line, Tone::Warning)
             }
         };
     };
     if course.is_over() {
         return match course.deviations.as_slice() {
-            [] => (tr!("the drill is over, and went as it should").into(), Tone::Good),
+            [] => (tr!("console-drill-finished").into(), Tone::Good),
             all => {
                 let told: Vec<_> = all.iter().map(|deviation| received(deviation)).collect();
                 let line = tr!(
-                    "the drill is over, with {count} deviation: {told}"
-                        | "the drill is over, with {count} deviations: {told}",
+                    "console-drill-finished-deviations",
                     count = all.len(),
                     told = told.join("; ")
                 );
@@ -451,13 +458,13 @@ fn state(model: &Model, board: &Board, course: &Course) -> (String, Tone) {
     let all_ms = drill.until_ms.saturating_sub(course.began_ms);
     let gone_ms = now_ms.saturating_sub(course.began_ms);
     if drill.aborted.is_some() || gone_ms >= all_ms {
-        return (tr!("the failure is over, {site} comes back", site), Tone::Plain);
+        return (tr!("drill-progress-recovering", site), Tone::Plain);
     }
     let done = bar(model.look, gone_ms, all_ms, BAR_WIDTH);
     let left = usize::from(BAR_WIDTH).saturating_sub(done.chars().count());
     let left = model.look.symbols().line.repeat(left);
     let (some, all) = (duration(gone_ms / 1_000 * 1_000), duration(all_ms));
-    (format!("{done}{left} {}", tr!("{some} of {all}", some, all)), Tone::Warning)
+    (format!("{done}{left} {}", tr!("console-count-of-total", some, all)), Tone::Warning)
 }
 
 /// Returns a line with the current service figures and the thresholds that would abort the drill.
@@ -468,21 +475,17 @@ fn service(board: &Board, course: &Course) -> (String, Tone) {
     let stop = drill.and_then(|drill| drill.plan.as_ref()?.stop).unwrap_or_default();
     let ends = |limit: Option<String>| {
         limit
-            .map(|limit| format!(" ({})", tr!("{limit} ends the drill", limit)))
+            .map(|limit| format!(" ({})", tr!("console-drill-abort-limit", limit)))
             .unwrap_or_default()
     };
     let wait_ends = ends(stop.longest_wait_ms.map(duration));
-    let mut line = tr!(
-        "{waiting} waits, longest {wait}" | "{waiting} wait, longest {wait}",
-        waiting,
-        wait = duration(wait_ms)
-    );
+    let mut line = tr!("console-drill-waiting", waiting, wait = duration(wait_ms));
     line += &wait_ends;
     if let Some(drill) = drill {
         let during = QueueCounters::of(drill.during.clone());
         let level_ends = ends(stop.service_level.map(|percent| format!("{percent} %")));
         let level = percent(during.sums().service_level().negative);
-        line += &format!("; {}{level_ends}", tr!("answered in time {level}", level));
+        line += &format!("; {}{level_ends}", tr!("console-drill-service-level", level));
     }
     (line, Tone::Plain)
 }
@@ -491,5 +494,5 @@ fn service(board: &Board, course: &Course) -> (String, Tone) {
 fn drill_objective(course: &Course) -> (String, Tone) {
     let plan = course.drill.as_ref().and_then(|drill| drill.plan.as_ref());
     let objective = plan.and_then(|plan| plan.objective.as_ref());
-    (objective.map(|text| tr!("objective: {text}", text)).unwrap_or_default(), Tone::Dim)
+    (objective.map(|text| tr!("console-drill-objective", text)).unwrap_or_default(), Tone::Dim)
 }

@@ -46,9 +46,9 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, model: &Model) {
     if is_too_small((width, height)) {
         let needed = format!("{WIDTH_MIN}x{HEIGHT_MIN}");
         let present = format!("{width}x{height}");
-        let words = tr!("{needed} cells are needed, there are {present}.", needed, present);
+        let words = tr!("console-too-small", needed, present);
         canvas.text(0, 0, width, &words, Tone::Warning);
-        canvas.text(0, 1, width, tr!("Keys are off until then; q leaves."), Tone::Plain);
+        canvas.text(0, 1, width, tr!("console-too-small-hint"), Tone::Plain);
         return;
     }
     let top = top(height);
@@ -82,18 +82,18 @@ fn draw_startup(canvas: &mut Canvas<'_>, model: &Model) {
     let width = canvas.area.width;
     canvas.text(0, 0, width, "Quorumcall", Tone::Title);
     let words = match &model.silence {
-        None => tr!("asking the cluster …").to_owned(),
+        None => tr!("console-connecting").to_owned(),
         Some(FeedOutage { why, bars: true, .. }) => {
-            tr!("you may not look at it: {why}", why = received(why))
+            tr!("console-permission-denied", why = received(why))
         }
         Some(FeedOutage { since, why, .. }) => {
             let for_ms = model.now.saturating_sub(*since).as_millis() as u64;
             let (time, why) = (duration(for_ms), received(why));
-            tr!("no node answers for {time}: {why}", time, why)
+            tr!("console-no-response", time, why)
         }
     };
     let mut lines = page::wrapped(words.into(), width.into(), Tone::Plain);
-    lines.push((tr!("It is tried again and again; q leaves.").into(), Tone::Dim));
+    lines.push((tr!("console-retrying").into(), Tone::Dim));
     for (y, (line, tone)) in (2..).zip(&lines) {
         canvas.text(0, y, width, line, *tone);
     }
@@ -123,14 +123,14 @@ fn draw_header(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
         // The screen is not redrawn sooner, so show an upper bound.
         Some(ms) if ms < up_to_ms => duration(up_to_ms),
         Some(ms) if ms < 10_000 => {
-            tr!("{whole}.{tenths} s", whole = ms / 1_000, tenths = ms % 1_000 / 100)
+            tr!("console-age-seconds", whole = ms / 1_000, tenths = ms % 1_000 / 100)
         }
         Some(ms) => duration(ms),
-        None => tr!("age unknown").into(),
+        None => tr!("console-age-unknown").into(),
     };
     let age = match age_ms {
-        Some(ms) if ms < up_to_ms && !is_narrow => tr!("up to {age} old", age),
-        Some(_) if !is_narrow => tr!("{age} old", age),
+        Some(ms) if ms < up_to_ms && !is_narrow => tr!("console-age-up-to", age),
+        Some(_) if !is_narrow => tr!("console-age", age),
         _ => age,
     };
     let age_tone = if board.is_old(model.now) { Tone::Critical } else { Tone::Good };
@@ -138,16 +138,16 @@ fn draw_header(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
         Some(left) => {
             // Whole minutes are enough on a narrow screen.
             let step = if is_narrow && left >= 60_000 { 60_000 } else { 1_000 };
-            (tr!("MAY CHANGE {left}", left = duration(left / step * step)), Tone::Warning)
+            (tr!("console-read-write", left = duration(left / step * step)), Tone::Warning)
         }
-        None => (tr!("read-only").into(), Tone::Dim),
+        None => (tr!("console-read-only-badge").into(), Tone::Dim),
     };
     let taken = (right.chars().count() + age.chars().count() + 3) as u16;
     let start = width.saturating_sub(taken);
     // Roles are ordered by privilege, so show the highest.
     let role = board.viewer.roles().max();
-    let role = role.map_or_else(|| tr!("without a role"), |role| fixed(labels::role(role)));
-    let (node, site) = (tr!("node {node}", node = freshness.node), freshness.site.as_str());
+    let role = role.map_or_else(|| tr!("console-no-role"), |role| fixed(labels::role(role)));
+    let (node, site) = (tr!("node-numbered", node = freshness.node), freshness.site.as_str());
     let place = format!("{node} {site}");
     let cluster = (freshness.cluster.as_str(), Tone::Title);
     let mut left = canvas.part(Rect { width: start.saturating_sub(1), height: 1, ..canvas.area });
@@ -176,42 +176,45 @@ fn banner(model: &Model, board: &Board) -> String {
     if let Some(drill) = &board.drill {
         let mut more = drill_banner(drill, board.now_ms(model.now));
         if !matches!(model.view(), View::Failover(_)) {
-            more = format!("{more} · {}", tr!("f: its phases"));
+            more = format!("{more} · {}", tr!("console-banner-phases-hint"));
         }
-        say(tr!("DRILL {drill}", drill = drill.id), more);
+        say(tr!("console-banner-drill", drill = drill.id), more);
     }
     let own = model.islands.island_for_epoch(board.epoch);
     for island in model.islands.now() {
         let site = &island.site;
         match own.is_some_and(|own| own.number == island.number) {
             true => say(
-                tr!("ONLY {site}", site),
-                tr!("ONLY {site}: it is cut off, and serves its own callers alone", site),
+                tr!("console-banner-site-only", site),
+                tr!("console-banner-site-only-detail", site),
             ),
-            false => say(tr!("ISLAND {site}", site), island.words()),
+            false => say(tr!("console-banner-island", site), island.words()),
         }
     }
     let freshness = &board.freshness;
     let node = freshness.node;
     if let Some(why) = &freshness.halted {
         let why = received(why);
-        say(tr!("node {node} HAS STOPPED", node), tr!("node {node} HAS STOPPED: {why}", node, why));
+        say(tr!("console-banner-halted", node), tr!("console-banner-halted-detail", node, why));
     } else if let Some(FeedOutage { why, bars: true, .. }) = &model.silence {
-        let more = tr!("YOU MAY NOT LOOK ANY MORE: {why}", why = received(why));
-        say(tr!("NOT PERMITTED").into(), more);
+        let more = tr!("console-banner-access-denied-detail", why = received(why));
+        say(tr!("console-banner-access-denied").into(), more);
     } else if let Some(FeedOutage { since, why, .. }) = &model.silence {
         let for_ms = model.now.saturating_sub(*since).as_millis() as u64;
         let (time, why) = (duration(for_ms / 1_000 * 1_000), received(why));
-        say(tr!("NO ANSWER").into(), tr!("NO NODE ANSWERS for {time}: {why}", time, why));
+        say(
+            tr!("console-banner-no-response").into(),
+            tr!("console-banner-no-response-detail", time, why),
+        );
     } else if !freshness.hears_a_leader() {
-        let more = tr!("NO QUORUM: this is what node {node} has", node);
+        let more = tr!("console-banner-no-quorum-detail", node);
         let more = match missing_majority(&board.nodes) {
             Some(why) => format!("{more} · {why}"),
             None => more,
         };
-        say(tr!("NO QUORUM").into(), more);
+        say(tr!("console-banner-no-quorum").into(), more);
     } else if board.is_old(model.now) {
-        say(tr!("OLD").into(), tr!("OLD: node {node} says nothing new", node));
+        say(tr!("console-banner-stale").into(), tr!("console-banner-stale-detail", node));
     }
     // These views already show alarms.
     if !matches!(model.view(), View::Wallboard | View::Wall | View::Alarms) {
@@ -219,21 +222,21 @@ fn banner(model: &Model, board: &Board) -> String {
         let unserved: Vec<_> =
             open.filter_map(|alarm| alarm.id.strip_prefix(UNSERVED_PREFIX)).collect();
         if let [first, ..] = unserved[..] {
-            let more = tr!("NOBODY SERVES {queue}", queue = unserved.join(", "));
-            say(tr!("NOBODY SERVES {queue}", queue = first), more);
+            let more = tr!("console-banner-unserved", queue = unserved.join(", "));
+            say(tr!("console-banner-unserved", queue = first), more);
         }
     }
     if model.frozen {
         let more = match model.marks {
-            true => tr!("FROZEN while you mark: z resumes"),
-            false => tr!("FROZEN: z resumes"),
+            true => tr!("console-banner-frozen-marking"),
+            false => tr!("console-banner-frozen-detail"),
         };
-        say(tr!("FROZEN").into(), more.into());
+        say(tr!("console-banner-frozen").into(), more.into());
     }
     if let Some(outcome) = model.outcomes.iter().rfind(|outcome| outcome.is_unclear) {
         let line = typed(&outcome.line);
-        let more = tr!("NOBODY KNOWS whether it was done: {line} (v)", line);
-        say(tr!("UNKNOWN OUTCOME: v").into(), more);
+        let more = tr!("console-banner-unknown-outcome-detail", line);
+        say(tr!("console-banner-unknown-outcome").into(), more);
     }
     let joined = |part: fn(&(String, String)) -> &str| {
         all.iter().map(part).collect::<Vec<_>>().join("  ·  ")
@@ -252,19 +255,19 @@ fn draw_breadcrumbs(canvas: &mut Canvas<'_>, y: u16, model: &Model) {
         let all = listing.total;
         let is_gone = place.selected.is_some() && !place.is_selection_loaded(&listing);
         let some = if is_gone { 0 } else { all.min(place.at + 1) };
-        let count = format!("  {}", tr!("{some} of {all}", some, all));
+        let count = format!("  {}", tr!("console-count-of-total", some, all));
         x += canvas.text(x, y, canvas.area.width - x, &count, Tone::Dim);
     }
     let (more, tone) = match (model.view(), model.board()) {
         (View::Nodes, Some(board)) => {
-            (format!("  {}", tr!("term {term}", term = board.freshness.term)), Tone::Dim)
+            (format!("  {}", tr!("console-header-term", term = board.freshness.term)), Tone::Dim)
         }
         (View::Contacts(queue), Some(board)) => (closed_label(model, board, queue), Tone::Warning),
         _ => (String::new(), Tone::Plain),
     };
     x += canvas.text(x, y, canvas.area.width - x, &more, tone);
     if let Some(age) = model.overdue_age() {
-        let age = format!("  {}", tr!("read {age} ago", age = duration(age.as_secs() * 1_000)));
+        let age = format!("  {}", tr!("console-page-age", age = duration(age.as_secs() * 1_000)));
         x += canvas.text(x, y, canvas.area.width - x, &age, Tone::Warning);
     }
     draw_marks_and_filter(canvas, x, y, &place);
@@ -279,8 +282,8 @@ fn draw_marks_and_filter(canvas: &mut Canvas<'_>, x: u16, y: u16, place: &Place)
     let marked = match place.marked.len() {
         0 => String::new(),
         // The next command applies to these rows only if the cursor is on one of them.
-        marked if place.is_done => format!("  {}", tr!("{marked} marked before", marked)),
-        marked => format!("  {}", tr!("{marked} marked", marked)),
+        marked if place.is_done => format!("  {}", tr!("console-marked-earlier", marked)),
+        marked => format!("  {}", tr!("console-marked-count", marked)),
     };
     let filter = match place.filter.as_str() {
         "" => String::new(),
@@ -296,9 +299,9 @@ fn closed_label(model: &Model, board: &Board, queue: &str) -> String {
     let words = match shown.opens() {
         Some(until) => {
             let left = duration(until.saturating_sub(board.now_ms(model.now)));
-            tr!("closed, opens in {left}", left)
+            tr!("console-queue-opens-in", left)
         }
-        None => tr!("closed").to_owned(),
+        None => tr!("state-closed").to_owned(),
     };
     format!("  {words}")
 }
@@ -345,7 +348,8 @@ fn draw_bottom(canvas: &mut Canvas<'_>, model: &Model, has_way: bool) {
                 if notice.is_outcome { width.saturating_sub(IN_FULL_HINT_WIDTH) } else { width };
             let mut end = canvas.text(0, y, room, &notice.text, tone);
             if notice.is_outcome {
-                let words = [("v", Tone::Key), (" ", Tone::Dim), (tr!("in full"), Tone::Dim)];
+                let words =
+                    [("v", Tone::Key), (" ", Tone::Dim), (tr!("console-show-full"), Tone::Dim)];
                 end = canvas.parts(end + 2, y, &words);
             }
             if end + 2 <= fixed_hints_column(model) {
@@ -357,11 +361,11 @@ fn draw_bottom(canvas: &mut Canvas<'_>, model: &Model, has_way: bool) {
                 [] => 0,
                 // Give immediate feedback for a key press, before the plan arrives.
                 [.., task] if model.now.saturating_sub(task.heard_at) < MESSAGE_DISPLAY_TIME => {
-                    let words = tr!("under way: {task}", task = task.words());
+                    let words = tr!("console-task-running", task = task.words());
                     canvas.text(0, y, width / 2, &words, Tone::Good) + 2
                 }
                 tasks => {
-                    let words = tr!("{count} under way", count = tasks.len());
+                    let words = tr!("console-tasks-running", count = tasks.len());
                     let parts = [(&*words, Tone::Good), (" ", Tone::Dim), ("6", Tone::Key)];
                     canvas.parts(0, y, &parts) + 2
                 }
@@ -379,7 +383,9 @@ fn draw_bottom(canvas: &mut Canvas<'_>, model: &Model, has_way: bool) {
 fn fixed_hints(model: &Model) -> Vec<(&'static str, String)> {
     let is_narrow = model.size.0 < FULL_HEADER_WIDTH_MIN;
     let back = match model.behind() {
-        _ if !model.place().filter.is_empty() => Some(("Esc", tr!("all rows").to_owned())),
+        _ if !model.place().filter.is_empty() => {
+            Some(("Esc", tr!("console-clear-filter").to_owned()))
+        }
         None if is_narrow => None,
         None => Some(("q", fixed("quit").to_owned())),
         Some(view) => {

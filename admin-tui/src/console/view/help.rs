@@ -15,17 +15,7 @@ use crate::console::views::View;
 
 /// Returns general notes that apply to all keys and commands.
 fn general_notes() -> [&'static str; 3] {
-    [
-        tr!(
-            "Boards and lists come from one node's copy; the header says whose, and how old it is. Pages say it themselves."
-        ),
-        tr!(
-            "What a key does is a line of the command line. It shows its plan first, and can be written after `:`, too."
-        ),
-        tr!(
-            "In the line of commands, Up brings back those that were typed, and Tab goes on to what is missing; quotes work as in a shell."
-        ),
-    ]
+    [tr!("console-help-freshness"), tr!("console-help-commands"), tr!("console-help-prompt")]
 }
 
 /// Returns the view from which help was opened, and its selected row.
@@ -63,17 +53,19 @@ pub(super) fn lines(model: &Model) -> Vec<StyledLine<'static>> {
     let heading = |title: &str| -> StyledLine<'static> { (title.to_owned().into(), Tone::Title) };
     let mut all = vec![heading(&title)];
     all.extend(here.into_iter().map(|it| told(it, it.keys_on(&view), row.as_deref())));
-    all.push(heading(tr!("anywhere")));
+    all.push(heading(tr!("console-help-global")));
     all.extend(everywhere.into_iter().map(|it| told(it, it.keys_on(&view), None)));
     all.extend(general_notes().map(|line| (line.into(), Tone::Plain)));
     let mut last = String::new();
     for action in ACTIONS.iter().filter(is_there).filter(|action| !action.is_on(&view)) {
         let title = match action.on {
-            On::Anywhere | On::Demonstration => tr!("anywhere").to_owned(),
-            On::Lists | On::Sorted => tr!("in lists").to_owned(),
-            On::View(view) => tr!("in {view}", view = fixed(view)),
-            On::Loss | On::Drill | On::Drain => tr!("in {view}", view = fixed("failover")),
-            On::Plan => tr!("in the plan of a command").to_owned(),
+            On::Anywhere | On::Demonstration => tr!("console-help-global").to_owned(),
+            On::Lists | On::Sorted => tr!("console-help-in-lists").to_owned(),
+            On::View(view) => tr!("console-help-in-view", view = fixed(view)),
+            On::Loss | On::Drill | On::Drain => {
+                tr!("console-help-in-view", view = fixed("failover"))
+            }
+            On::Plan => tr!("console-help-in-plan").to_owned(),
         };
         if last != title {
             all.push(heading(&title));
@@ -81,7 +73,7 @@ pub(super) fn lines(model: &Model) -> Vec<StyledLine<'static>> {
         }
         all.push(told(action, action.keys.iter().copied(), None));
     }
-    all.push(heading(tr!("commands, after `:` (Tab completes)")));
+    all.push(heading(tr!("console-help-command-list")));
     let told = |(name, about)| (format!("  {name:<28} {about}").into(), Tone::Plain);
     all.extend(commands().into_iter().map(told));
     all

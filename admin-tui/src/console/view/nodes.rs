@@ -23,7 +23,7 @@ const fn columns(more: u16) -> [Column; 13] {
         number("CLOCK", 7, 6),
         number("DISK FREE", 9, 4),
         number("CERTIFICATE", 11, 4),
-        text("PROGRAM", 8, 8),
+        text("VERSION", 8, 8),
         wide("ADDRESS", 10, 9),
     ]
 }
@@ -58,7 +58,7 @@ const SHAPE: Shape<NodeRow> = Shape {
 /// Formats a round-trip time, such as `0.35ms`.
 pub(super) fn round_trip(us: u64) -> String {
     let hundredths = format!("{:02}", us % 1_000 / 10);
-    tr!("{whole}.{hundredths}ms", whole = us / 1_000, hundredths)
+    tr!("duration-fractional-milliseconds", whole = us / 1_000, hundredths)
 }
 
 pub(super) fn listing<'a>(board: &'a Board, place: &Place) -> Listing<'a> {

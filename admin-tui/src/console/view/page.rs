@@ -79,7 +79,7 @@ fn text(model: &Model) -> Vec<StyledLine<'_>> {
             let running = || model.tasks().iter().find(|task| task.number == *number).map(of_task);
             outcome.map(of_outcome).or_else(running).unwrap_or_default()
         }
-        _ if model.page.lines.is_empty() => vec![(tr!("reading …").into(), Tone::Dim)],
+        _ if model.page.lines.is_empty() => vec![(tr!("console-loading").into(), Tone::Dim)],
         _ => model.page.lines.iter().map(|line| (line.into(), tone(line))).collect(),
     }
 }
@@ -129,7 +129,7 @@ fn of_outcome(outcome: &Outcome) -> Vec<StyledLine<'_>> {
 fn of_task(task: &Task) -> Vec<StyledLine<'_>> {
     let mut all = vec![(format!("$ {}", shell_line(&task.line)).into(), Tone::Title)];
     all.extend(task.said.iter().map(|line| (line.into(), tone(line))));
-    all.push((tr!("it goes on; what it says comes here").into(), Tone::Dim));
+    all.push((tr!("console-command-running").into(), Tone::Dim));
     all
 }
 
@@ -145,7 +145,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model) {
     }
     let below = left.len() - shown;
     if below > 0 {
-        let more = format!(" {} ", tr!("{below} more line: j" | "{below} more lines: j", below));
+        let more = format!(" {} ", tr!("console-more-lines", below));
         canvas.text_right(0, canvas.area.height - 1, width, &more, Tone::Key);
     }
 }

@@ -107,7 +107,7 @@ pub(super) fn judged(queue: &QueueRow) -> Ratio {
 /// Returns whether the queue is open or when it reopens, as text such as `in 80m`.
 pub(super) fn state(queue: &QueueRow, now_ms: u64) -> String {
     let Some(until_ms) = queue.opens() else {
-        return if queue.open { tr!("open") } else { tr!("closed") }.into();
+        return if queue.open { tr!("state-open") } else { tr!("state-closed") }.into();
     };
     let minutes = until_ms.saturating_sub(now_ms).div_ceil(60_000);
     let (count, unit) = match minutes {
@@ -115,7 +115,7 @@ pub(super) fn state(queue: &QueueRow, now_ms: u64) -> String {
         100..5_900 => ((minutes + 30) / 60, "h"),
         _ => ((minutes + 720) / 1_440, "d"),
     };
-    tr!("in {count}{unit}", count, unit = fixed(unit))
+    tr!("console-opens-in-short", count, unit = fixed(unit))
 }
 
 /// Returns whether any contact is waiting, including stranded ones.

@@ -70,7 +70,7 @@ pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> 
         let lag = nodes().filter_map(|node| node.lag).max();
         let island = model.islands.of(&site.id).filter(|_| !site.serves() && !board.is_past);
         let (tone, word) = match island {
-            Some(_) => (Tone::Warning, tr!("island")),
+            Some(_) => (Tone::Warning, tr!("state-island")),
             None => (tone(site), site.short_state()),
         };
         let state = format!("{} {word}", model.look.symbol(tone));
@@ -84,8 +84,8 @@ pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> 
             cell(&site.id),
             cell(&site.name),
             styled_cell(state, tone),
-            styled_cell(tr!("{some} of {all}", some = answer, all), nodes_tone(site)),
-            styled_cell(if leads { tr!("leads") } else { "" }, Tone::Good),
+            styled_cell(tr!("console-count-of-total", some = answer, all), nodes_tone(site)),
+            styled_cell(if leads { tr!("console-site-leader") } else { "" }, Tone::Good),
             cell(round_trip.map_or(String::new(), super::nodes::round_trip)),
             cell(lag.map_or(String::new(), |lag| lag.to_string())),
             cell(site.agents.to_string()),
@@ -95,7 +95,7 @@ pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> 
             cell(match (site.state, island) {
                 // Includes the island's waiting contacts.
                 (_, Some(island)) => island.contacts.to_string(),
-                ("lost", None) => tr!("was {count}", count = site.engaged),
+                ("lost", None) => tr!("console-site-last-count", count = site.engaged),
                 _ => site.engaged.to_string(),
             }),
             cell(site.waiting.to_string()),

@@ -141,8 +141,8 @@ pub(super) fn banner(model: &Model, now_ms: u64) -> Option<(String, String)> {
     let at_ms = model.timeline.window().filter(|_| *model.view() == View::Timeline)?.at_ms;
     let (_, clock) = date_and_time(at_ms);
     let ago = duration(now_ms.saturating_sub(at_ms) / 1_000 * 1_000);
-    let more = tr!("THE PAST: {time}, {ago} ago · n: back to now", time = time(at_ms), ago);
-    Some((tr!("PAST {clock}, n: now", clock), more))
+    let more = tr!("console-banner-history-detail", time = time(at_ms), ago);
+    Some((tr!("console-banner-history", clock), more))
 }
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, listing: &Listing<'_>, place: &Place) {
@@ -161,7 +161,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, listing: &Listing<'_>
         }
         (Some(board), _) => wallboard::draw(&mut canvas, model, board),
         (None, _) if timeline.is_told() => {
-            let words = tr!("no node has kept what was to be seen then");
+            let words = tr!("console-timeline-no-snapshot");
             canvas.text(0, 0, screen.width, words, Tone::Dim);
         }
         (None, _) => {}
@@ -188,13 +188,13 @@ fn draw_chart(canvas: &mut Canvas<'_>, window: &Window, points: &[Point]) {
     };
     let level = line(&|point| (point.answered_in_target * 1_000).checked_div(point.offered));
     let last = height.saturating_sub(1);
-    canvas.text(0, 0, LABEL_WIDTH, tr!("level"), Tone::Dim);
+    canvas.text(0, 0, LABEL_WIDTH, tr!("console-timeline-service-level"), Tone::Dim);
     canvas.text(LABEL_WIDTH, 0, width, &curve(canvas.look, level), Tone::Good);
     if last > 1 {
         let waiting = line(&|point| Some(point.waiting * 1_000 / most));
-        canvas.text(0, 1, LABEL_WIDTH, tr!("waiting"), Tone::Dim);
+        canvas.text(0, 1, LABEL_WIDTH, tr!("label-waiting"), Tone::Dim);
         canvas.text(LABEL_WIDTH, 1, width, &curve(canvas.look, waiting), Tone::Plain);
-        canvas.text(0, 2, LABEL_WIDTH, tr!("cities"), Tone::Dim);
+        canvas.text(0, 2, LABEL_WIDTH, tr!("kind-sites"), Tone::Dim);
         let symbols = canvas.look.symbols();
         let missing =
             line(&|point| Some(u64::from(point.sites.saturating_sub(point.sites_in_service))));

@@ -169,7 +169,7 @@ fn draw_queues(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
         draw_row(&mut canvas.part(area), model, queue);
     }
     if has_rest {
-        let words = tr!("{count} more", count = board.queues.len() - shown);
+        let words = tr!("list-count-more", count = board.queues.len() - shown);
         canvas.text((across - 1) * wide, height.saturating_sub(1), wide, &words, Tone::Dim);
     }
 }
@@ -214,10 +214,10 @@ fn draw_queue_tile(canvas: &mut Canvas<'_>, model: &Model, board: &Board, queue:
     canvas.text_right(0, 0, width, &oldest, letters(waits));
     let closed = match queue.opens() {
         _ if queue.open => String::new(),
-        None => format!("  {}", tr!("closed")),
+        None => format!("  {}", tr!("state-closed")),
         Some(_) => {
             let when = queues::state(queue, board.now_ms(model.now));
-            format!("  {}", tr!("opens {when}", when))
+            format!("  {}", tr!("console-wall-opens", when))
         }
     };
     // The name is truncated first if space is short.
@@ -263,6 +263,6 @@ fn draw_chart(canvas: &mut Canvas<'_>, model: &Model, board: &Board, queue: &Que
         canvas.text(0, y, width, &line, tone);
     }
     let begun = duration(u64::from(quarters) * QUARTER_MS);
-    canvas.text(0, lines + 1, width, &tr!("{duration} ago", duration = begun), Tone::Dim);
-    canvas.text_right(0, lines + 1, levels.len() as u16, tr!("now"), Tone::Dim);
+    canvas.text(0, lines + 1, width, &tr!("time-ago", duration = begun), Tone::Dim);
+    canvas.text_right(0, lines + 1, levels.len() as u16, tr!("console-time-now"), Tone::Dim);
 }

@@ -150,8 +150,8 @@ pub(super) fn draw_hints(canvas: &mut Canvas<'_>, x: u16, y: u16, model: &Model)
         return;
     }
     let words = match model.demonstration {
-        None => tr!("New here?  `Tab` and arrows: choose a row  `Enter`: open it  `Esc`: back"),
-        Some(_) => tr!("New here?  `K`: lose a city  `Tab`: next list  `Enter`: open it"),
+        None => tr!("console-welcome"),
+        Some(_) => tr!("console-welcome-demo"),
     };
     let parts = words.split('`').enumerate().map(|(at, part)| match at {
         0 => (part, Tone::Plain),
@@ -264,10 +264,10 @@ pub(super) fn opens(model: &Model) -> Option<String> {
         rows.any(|queue| queue.id == id && queues::has_waiting(queue))
     };
     Some(match chosen(model)? {
-        (View::Queues, queue) if has_waiting(&queue) => tr!("who waits in {queue}", queue),
-        (View::Wallboard, _) => tr!("what it is about").to_owned(),
-        (list, id) if id.is_empty() => tr!("open {name}", name = list.title()),
-        (_, name) => tr!("open {name}", name),
+        (View::Queues, queue) if has_waiting(&queue) => tr!("console-open-waiting", queue),
+        (View::Wallboard, _) => tr!("console-open-details").to_owned(),
+        (list, id) if id.is_empty() => tr!("console-open-item", name = list.title()),
+        (_, name) => tr!("console-open-item", name),
     })
 }
 
@@ -284,7 +284,7 @@ fn closed(board: &Board) -> String {
     let closed = board.queues.iter().filter(|queue| queue.manually_closed_until().is_some());
     let words = closed.map(|queue| {
         let (queue, newcomers) = (&queue.id, queue.newcomers());
-        format!("; {}", tr!("{queue} is closed: {newcomers}", queue, newcomers))
+        format!("; {}", tr!("console-queue-closed-note", queue, newcomers))
     });
     words.collect()
 }
@@ -366,21 +366,21 @@ pub(super) fn draw_alarms(
     match open.get(shown) {
         None if shown == 0 => match board.alarms.len() {
             0 if !board.is_past && !board.freshness.hears_a_leader() => {
-                let words = tr!("there are no alarms without a leader");
+                let words = tr!("console-alarms-no-leader");
                 canvas.text(0, y, canvas.area.width, words, Tone::Warning);
             }
             _ if model.is_state_unknown(board) => {
-                let words = tr!("what is wrong now is not known");
+                let words = tr!("alarm-status-unknown");
                 canvas.text(0, y, canvas.area.width, words, Tone::Warning);
             }
             0 => {
                 let closed = closed(board);
                 let tone = if closed.is_empty() { Tone::Dim } else { Tone::Warning };
-                let words = format!("{}{closed}", tr!("no alarms"));
+                let words = format!("{}{closed}", tr!("alarms-none"));
                 canvas.text(0, y, canvas.area.width, &words, tone);
             }
             count => {
-                let words = tr!("no open alarms, {count} shelved", count);
+                let words = tr!("console-alarms-only-shelved", count);
                 canvas.parts(0, y, &[(&words, Tone::Dim), ("  ", Tone::Dim), ("7", Tone::Key)]);
             }
         },
@@ -388,8 +388,8 @@ pub(super) fn draw_alarms(
         Some(worst) => {
             let (tone, count) = (tone(worst), open.len() - shown);
             let words = match shown {
-                0 => tr!("{count} alarm" | "{count} alarms", count),
-                _ => tr!("{count} more alarm" | "{count} more alarms", count),
+                0 => tr!("console-alarm-count", count),
+                _ => tr!("console-alarm-count-more", count),
             };
             let words = format!(" {words}: ");
             let symbol = canvas.look.symbol(tone);

@@ -59,7 +59,7 @@ impl<'a> Reader<'a> {
         self.depth += 1;
         // The top-level file does not count as an include.
         if self.depth > DEPTH_MAX + 1 {
-            let why = tr!("more than {max} files include each other", max = DEPTH_MAX);
+            let why = tr!("import-include-depth", max = DEPTH_MAX);
             return refused(from, why);
         }
         let mut section = self.current;
@@ -79,14 +79,14 @@ impl<'a> Reader<'a> {
     fn text(&mut self, path: &Path, from: &Place) -> Result<String, ConfigError> {
         self.files += 1;
         if self.files > FILES_MAX {
-            return refused(from, tr!("there are more than {max} files", max = FILES_MAX));
+            return refused(from, tr!("import-too-many-files", max = FILES_MAX));
         }
         let left = BYTES_MAX - self.bytes;
         let mut bytes = Vec::new();
         let read = File::open(path).and_then(|file| file.take(left + 1).read_to_end(&mut bytes));
         read.map_err(|error| ConfigError::Unreadable { path: path.into(), error })?;
         if bytes.len() as u64 > left {
-            return refused(from, tr!("the files have more than {max} bytes", max = BYTES_MAX));
+            return refused(from, tr!("import-files-too-large", max = BYTES_MAX));
         }
         self.bytes += bytes.len() as u64;
         if let Ok(text) = proto::text_file::decode(bytes.clone()) {
@@ -127,11 +127,11 @@ impl<'a> Reader<'a> {
     /// Starts or continues a section from `name](!,template,+)`. Returns its index.
     fn header(&mut self, header: &str, place: &Place) -> Result<usize, ConfigError> {
         let Some((name, rest)) = header.split_once(']') else {
-            return refused(place, tr!("the {sign} is missing", sign = ']'));
+            return refused(place, tr!("import-missing-bracket", sign = ']'));
         };
         let options = match rest.strip_prefix('(').map(|rest| rest.split_once(')')) {
             Some(Some((options, _))) => Some(options),
-            Some(None) => return refused(place, tr!("the {sign} is missing", sign = ')')),
+            Some(None) => return refused(place, tr!("import-missing-bracket", sign = ')')),
             None => None,
         };
         let (mut settings, mut is_template, mut continued) = (Vec::new(), false, None);
@@ -142,7 +142,7 @@ impl<'a> Reader<'a> {
             } else if let Some(filter) = option.strip_prefix('+') {
                 let found = self.find(name, Some(filter), place)?;
                 if found.is_none() {
-                    return refused(place, tr!("there is no section [{name}] to go on with", name));
+                    return refused(place, tr!("import-section-to-extend-missing", name));
                 }
                 continued = found;
             } else if let Some(base) = self.find(option, None, place)? {
@@ -151,10 +151,7 @@ impl<'a> Reader<'a> {
                 let more = inherited.len();
                 self.count_settings(more, place)?;
             } else {
-                return refused(
-                    place,
-                    tr!("there is no section [{name}] to make it from", name = option),
-                );
+                return refused(place, tr!("import-template-missing", name = option));
             }
         }
         self.count_settings(1, place)?;
@@ -188,7 +185,7 @@ impl<'a> Reader<'a> {
         let conditions = filter.split('&').filter(|condition| !condition.is_empty());
         let conditions: Option<Vec<_>> = conditions.map(Condition::read).collect();
         let Some(conditions) = conditions else {
-            let why = tr!("+{filter} is not understood: write name=value", filter);
+            let why = tr!("import-filter-invalid", filter);
             return refused(place, why);
         };
         Ok(named.find(|at| {
@@ -217,10 +214,7 @@ impl<'a> Reader<'a> {
                 if !paths.is_empty() {
                     self.read(paths, place)?;
                 } else if word == "include" {
-                    return refused(
-                        place,
-                        tr!("there is no file {file} to include", file = argument),
-                    );
+                    return refused(place, tr!("import-include-missing", file = argument));
                 }
             }
             "exec" => {
@@ -242,7 +236,7 @@ impl<'a> Reader<'a> {
         place: &Place,
     ) -> Result<(), ConfigError> {
         let Some(section) = section else {
-            return refused(place, tr!("there is no [section] above it"));
+            return refused(place, tr!("import-setting-outside-section"));
         };
         // A leading backslash escapes the name's first character.
         let (line, first) = match line.strip_prefix('\\') {
@@ -279,7 +273,7 @@ impl<'a> Reader<'a> {
     fn count_settings(&mut self, more: usize, place: &Place) -> Result<(), ConfigError> {
         self.settings += more;
         match self.settings > SETTINGS_MAX {
-            true => refused(place, tr!("there are more than {max} settings", max = SETTINGS_MAX)),
+            true => refused(place, tr!("import-too-many-settings", max = SETTINGS_MAX)),
             false => Ok(()),
         }
     }

@@ -271,13 +271,14 @@ pub(in crate::http) fn alarms(all: &[stored::Alarm], drilled: Option<(&str, u64)
             let others = [Language::Ukrainian, Language::Russian];
             others.map(|language| (language.code().to_owned(), language.within(words))).into()
         };
+        let text = || received(&alarm.text).into_owned();
         Alarm {
-            texts: translated(&|| received(&alarm.text).into_owned()),
+            texts: translated(&text),
             meaning: Language::English.within(meaning),
             meanings: translated(&meaning),
             command: line.map(shown).unwrap_or_default(),
             command_without_breaks: otherwise.flatten().map(shown),
-            now: alarm.clone().into(),
+            now: stored::Alarm { text: Language::English.within(text), ..alarm.clone() }.into(),
         }
     };
     open.map(alarm).collect()

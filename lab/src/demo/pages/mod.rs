@@ -52,13 +52,13 @@ impl Pages {
             Ok((address, serving)) => {
                 let wall = format!("{address}/wall");
                 let words = vec![
-                    tr!("Take calls in a browser: {address}", address),
-                    tr!("Wallboard: {address}", address = wall),
+                    tr!("demo-web-app-link", address),
+                    tr!("demo-wallboard-link", address = wall),
                 ];
                 Self { words, _serving: Some(serving) }
             }
             Err(why) => {
-                let words = vec![tr!("no pages for a browser: {why}", why)];
+                let words = vec![tr!("demo-web-app-unavailable", why)];
                 Self { words, _serving: None }
             }
         }
@@ -87,7 +87,7 @@ async fn serve(
     let in_time = timeout(STARTUP_TIMEOUT, started).await.is_ok();
     if !in_time || process.has_exited() {
         let log = log.display();
-        return Err(io::Error::other(tr!("the gateway does not start; {log} says why", log)));
+        return Err(io::Error::other(tr!("demo-gateway-failed", log)));
     }
     let address = proxy.way_in();
     let mut proxies = JoinSet::new();

@@ -24,16 +24,16 @@ fn find_among(programs: &[&str]) -> Result<PathBuf, String> {
                 return check_version(&said).map(|()| PathBuf::from(program));
             }
             Err(error) if error.kind() == io::ErrorKind::NotFound => {}
-            Err(error) => return Err(tr!("{program} does not start: {error}", program, error)),
+            Err(error) => return Err(tr!("demo-asterisk-spawn-failed", program, error)),
         }
     }
-    Err(tr!("there is no Asterisk on this machine").to_owned())
+    Err(tr!("demo-asterisk-missing").to_owned())
 }
 
 fn check_version(said: &str) -> Result<(), String> {
     match version(said) {
         Some(version) if version < VERSION_MIN => {
-            Err(tr!("{version} is too old", version = said.trim()))
+            Err(tr!("demo-asterisk-too-old", version = said.trim()))
         }
         // Branch builds have no version number.
         _ => Ok(()),
@@ -43,10 +43,7 @@ fn check_version(said: &str) -> Result<(), String> {
 /// Returns installation advice.
 pub(super) fn remedy() -> String {
     let (major, minor) = VERSION_MIN;
-    tr!(
-        "install Asterisk {version} or newer (`apt install asterisk`, where the system has it)",
-        version = format!("{major}.{minor}")
-    )
+    tr!("demo-asterisk-install-remedy", version = format!("{major}.{minor}"))
 }
 
 /// Parses the version from `Asterisk 22.10.1~dfsg-1`.

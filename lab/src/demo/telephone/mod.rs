@@ -76,11 +76,11 @@ impl Phones {
             Self::Disabled => None,
             Self::Missing(why) => {
                 let remedy = installed::remedy();
-                Some(tr!("no phones: {why}; to call an agent, {remedy}", why, remedy))
+                Some(tr!("demo-telephony-unavailable", why, remedy))
             }
             Self::Ready(telephone) => {
                 let address = telephone.uri();
-                Some(tr!("call {address} with any SIP phone: an agent answers", address))
+                Some(tr!("demo-call-hint", address))
             }
         }
     }
@@ -105,10 +105,10 @@ impl Telephone {
         let until = Instant::now() + BOOT_TIMEOUT;
         while !answers(telephone.access.sip).await {
             if telephone.asterisk.has_exited() {
-                return Err(io::Error::other(tr!("it has ended by itself")));
+                return Err(io::Error::other(tr!("demo-asterisk-exited")));
             }
             if Instant::now() >= until {
-                return Err(io::Error::other(tr!("it does not answer SIP")));
+                return Err(io::Error::other(tr!("demo-asterisk-no-sip")));
             }
             sleep(LOOK_EVERY).await;
         }
@@ -167,13 +167,9 @@ async fn answers(sip: SocketAddr) -> bool {
 fn failure(error: &io::Error, folder: &Path) -> Failure {
     Failure::new(
         ErrorCode::LocalCluster,
-        tr!("the telephone system of the demonstration does not start"),
+        tr!("demo-pbx-failed"),
         error.to_string(),
-        tr!(
-            "look into asterisk.log and gateway.log in {folder}, give --asterisk-listen an address \
-             of this machine, or leave out --asterisk",
-            folder = folder.display()
-        ),
+        tr!("demo-pbx-failed-remedy", folder = folder.display()),
     )
 }
 

@@ -33,7 +33,7 @@ pub fn clock_time(at: LogTime) -> String {
         let at = TimeZone::UTC.to_datetime(at);
         format!("{} {}", date(at.year(), at.month(), at.day()), at.strftime("%T"))
     };
-    timestamp.map_or_else(|| format!("{} {}", at.0, tr!("ms")), words)
+    timestamp.map_or_else(|| format!("{} {}", at.0, tr!("unit-milliseconds")), words)
 }
 
 /// Parses `h:mm:ss` (up to two days) or `h:mm:ss AM` into milliseconds since midnight.

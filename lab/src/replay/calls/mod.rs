@@ -252,7 +252,7 @@ impl SkipReason {
 #[derive(Debug, thiserror::Error)]
 pub enum CallLogError {
     /// Reading the file failed.
-    #[error("{}", tr!("line {line}: {error}", line, error = source))]
+    #[error("{}", tr!("replay-line-error", line, error = source))]
     Io {
         /// The line being read.
         line: u64,
@@ -260,25 +260,25 @@ pub enum CallLogError {
         source: io::Error,
     },
     /// The file is empty.
-    #[error("{}", tr!("the file is empty"))]
+    #[error("{}", tr!("replay-file-empty"))]
     Empty,
     /// The file appears to be of another type.
-    #[error("{}", tr!("it is {what}, not a table of text", what = language::text(what)))]
+    #[error("{}", tr!("replay-file-not-text", what = language::text(what)))]
     NotText {
         /// The detected file type.
         what: &'static str,
     },
     /// The first line is too long to be a header, and no header follows.
-    #[error("{}", tr!("the first line is longer than 4,096 bytes"))]
+    #[error("{}", tr!("replay-first-line-too-long"))]
     HeaderTooLong,
     /// No line resembles a header.
     #[error("{}", tr!(
-        "none of the first {lines} lines names the columns of a call log",
+        "replay-header-missing",
         lines = columns::HEADER_LINES_MAX
     ))]
     NoHeader,
     /// The header names a column twice.
-    #[error("{}", tr!("line {line} names the column {name} twice", line, name = format!("{name:?}")))]
+    #[error("{}", tr!("replay-column-duplicate", line, name = format!("{name:?}")))]
     DuplicateColumn {
         /// The header's line number.
         line: u64,
@@ -286,7 +286,7 @@ pub enum CallLogError {
         name: &'static str,
     },
     /// The header lacks required columns.
-    #[error("{}", tr!("line {line} names columns, but not {names}", line, names = names.join(", ")))]
+    #[error("{}", tr!("replay-columns-missing", line, names = names.join(", ")))]
     ColumnsMissing {
         /// The line that names the most columns.
         line: u64,
@@ -294,19 +294,19 @@ pub enum CallLogError {
         names: Vec<&'static str>,
     },
     /// The log exceeds [`DATA_LINES_MAX`] or [`queue_log::LINES_MAX`].
-    #[error("{}", tr!("it has more than {max} lines", max))]
+    #[error("{}", tr!("replay-too-many-lines", max))]
     TooManyLines {
         /// The limit.
         max: u64,
     },
     /// The log exceeds [`BYTES_MAX`].
-    #[error("{}", tr!("it has more than {max} GiB", max = BYTES_MAX >> 30))]
+    #[error("{}", tr!("replay-file-too-large", max = BYTES_MAX >> 30))]
     TooLarge,
     /// Some names are not UTF-8, and the encoding cannot be detected.
     #[error("{}", tr!(
-        "the name in line {line} is not UTF-8; it may be {readings}",
+        "replay-name-not-utf8",
         line,
-        readings = readings.join(&format!(" {} ", tr!("or"))[..])
+        readings = readings.join(&format!(" {} ", tr!("list-or"))[..])
     ))]
     UnknownEncoding {
         /// The first such line.
@@ -316,7 +316,7 @@ pub enum CallLogError {
     },
     /// None of the times in a queue log can be parsed.
     #[error("{}", tr!(
-        "the time {text} in line {line} is not a date and a time, and no other is",
+        "replay-timestamp-invalid",
         text = format!("{text:?}"),
         line
     ))]
@@ -328,7 +328,7 @@ pub enum CallLogError {
     },
     /// Every date is valid both day first and month first.
     #[error("{}", tr!(
-        "the date {text} in line {line} is {first} or {second}, and no other date tells which",
+        "replay-date-ambiguous",
         text,
         line,
         first,
@@ -346,8 +346,7 @@ pub enum CallLogError {
     },
     /// Some dates have the day first and others the month.
     #[error("{}", tr!(
-        "the date {text} in line {line} has another order of day and month than {other} in line \
-         {other_line}",
+        "replay-date-order-inconsistent",
         text,
         line,
         other,
@@ -369,32 +368,28 @@ impl CallLogError {
     /// Returns advice for the user.
     pub fn remedy(&self) -> &'static str {
         match self {
-            Self::Io { .. } => tr!("check the disk and try again"),
+            Self::Io { .. } => tr!("file-check-disk-remedy"),
             Self::NotText { .. } => {
-                tr!("unpack it, or save it in the spreadsheet as CSV (UTF-8), and give that file")
+                tr!("replay-file-not-text-remedy")
             }
             Self::Empty
             | Self::HeaderTooLong
             | Self::NoHeader
             | Self::DuplicateColumn { .. }
             | Self::ColumnsMissing { .. } => {
-                tr!(
-                    "give a table with one call per line and a line above them that names the columns; \
-                 `quorumcall explain E-NOT-A-CALL-LOG` lists them"
-                )
+                tr!("replay-header-missing-remedy")
             }
             Self::TooManyLines { .. } | Self::TooLarge => {
-                tr!("replay it in parts, such as a month each")
+                tr!("replay-file-too-large-remedy")
             }
             Self::UnknownEncoding { .. } => {
-                tr!("say which, as in --encoding windows-1251, or save the file as UTF-8")
+                tr!("replay-name-not-utf8-remedy")
             }
             Self::UnknownTime { .. } => {
-                tr!("export the table again without opening it in a spreadsheet: times must be as \
-                 2026-10-21 10:06:28, or in seconds since 1970")
+                tr!("replay-timestamp-invalid-remedy")
             }
             Self::AmbiguousDate { .. } | Self::InconsistentDates { .. } => {
-                tr!("write all dates as 1999-02-01: in a spreadsheet, give the column that format")
+                tr!("replay-date-ambiguous-remedy")
             }
         }
     }

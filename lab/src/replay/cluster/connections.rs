@@ -370,18 +370,18 @@ fn late() -> ClientError {
 fn nobody(principal: &PrincipalId) -> Failure {
     Failure::new(
         ErrorCode::BadIdentity,
-        tr!("{principal} takes no part in this replay", principal),
-        tr!("the log knows other cities than the centre"),
-        tr!("report this with the command that led to it"),
+        tr!("replay-unknown-principal", principal),
+        tr!("replay-unknown-principal-cause"),
+        tr!("error-report-bug-remedy"),
     )
 }
 
 fn missed_events_failure() -> Failure {
     Failure::new(
         ErrorCode::NoCluster,
-        tr!("the replay cannot continue"),
-        tr!("its nodes no longer keep what happened in the cluster since"),
-        tr!("use a cluster that nobody else uses, or one that is started for the replay"),
+        tr!("replay-events-lost"),
+        tr!("replay-events-lost-cause"),
+        tr!("replay-events-lost-remedy"),
     )
 }
 

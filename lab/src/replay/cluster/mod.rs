@@ -79,9 +79,9 @@ fn check_cities(cities: &[SiteId]) -> Result<(), Failure> {
     }
     Err(Failure::new(
         ErrorCode::BadCities,
-        tr!("no cluster is started for {cities} cities", cities = cities.len()),
-        tr!("it has a node in each city, and is founded with at most {max}", max = NODES_MAX),
-        tr!("name fewer cities, or replay with --local"),
+        tr!("replay-cluster-too-large", cities = cities.len()),
+        tr!("replay-cluster-too-large-cause", max = NODES_MAX),
+        tr!("replay-cluster-too-large-remedy"),
     ))
 }
 
@@ -109,24 +109,18 @@ async fn replay_on_cluster(
         let at = clock_time(now);
         let (today, _) = at.split_once(' ').unwrap_or((&at, ""));
         if today != day {
-            progress.say(&tr!("{day}: {calls} of {all} calls so far", day = today, calls, all));
+            progress.say(&tr!("replay-progress-day", day = today, calls, all));
             day = today.to_owned();
         }
         progress.show(|| {
             let seconds = began.elapsed().as_secs();
-            tr!(
-                "{at}: {calls} of {all} calls, after {seconds} s (Ctrl-C ends it)",
-                at,
-                calls,
-                all,
-                seconds
-            )
+            tr!("replay-progress-live", at, calls, all, seconds)
         });
     };
     let pace = Pace::new(args.speed, script.start);
     let played = play(&mut connections, &mut world, pace, args.explain.as_ref(), tell).await?;
     let seconds = decimal(format!("{:.1}", began.elapsed().as_secs_f64()));
-    progress.say(&tr!("{all} calls replayed in {seconds} s", all, seconds));
+    progress.say(&tr!("replay-progress-done", all, seconds));
 
     let comparison = testbed.operator()?.compare_states().await;
     let comparison = comparison.map_err(|error| cluster_failure(&error))?;

@@ -35,7 +35,7 @@ pub(super) async fn check(
     }
     let nodes: BTreeMap<_, _> = testbed.nodes.iter().cloned().collect();
     match script.cities.iter().find(|city| !nodes.contains_key(*city)) {
-        Some(city) => Err(unsuitable_cluster(tr!("it has no node in {city}", city))),
+        Some(city) => Err(unsuitable_cluster(tr!("replay-cluster-missing-site", city))),
         None => Ok((nodes, cluster.version)),
     }
 }
@@ -43,27 +43,21 @@ pub(super) async fn check(
 /// Returns why a cluster is unsuitable, if it is.
 fn unsuitable_reason(cluster: &api::ClusterStatus, now_ms: u64, start_ms: u64) -> Option<String> {
     if !cluster.replay {
-        return Some(
-            tr!("its log time is not its clients': it was founded without `replay`").into(),
-        );
+        return Some(tr!("replay-cluster-real-clock").into());
     }
     if cluster.agents > 0 || cluster.contacts > 0 {
         let api::ClusterStatus { agents, contacts, .. } = cluster;
-        return Some(tr!(
-            "it has {agents} agents and {contacts} contacts already",
-            agents,
-            contacts
-        ));
+        return Some(tr!("replay-cluster-not-empty", agents, contacts));
     }
-    (now_ms > start_ms).then(|| tr!("its log time is past the beginning of the log").into())
+    (now_ms > start_ms).then(|| tr!("replay-cluster-clock-ahead").into())
 }
 
 fn unsuitable_cluster(why: String) -> Failure {
     Failure::new(
         ErrorCode::NotForReplay,
-        tr!("the calls cannot be replayed through this cluster"),
+        tr!("replay-cluster-unsuitable"),
         why,
-        tr!("found one with `replay = true` and a node in each city, or leave --identity out"),
+        tr!("replay-cluster-unsuitable-remedy"),
     )
 }
 
@@ -107,9 +101,9 @@ fn must(fates: &[Fate]) -> Result<(), Failure> {
     };
     Err(Failure::new(
         code_of_failure,
-        tr!("the centre of the log could not be made in the cluster"),
+        tr!("replay-configure-failed"),
         format!("{code}: {}", refusal(code, message, values)),
-        tr!("use the identity of an admin of this cluster, such as its operator.identity"),
+        tr!("replay-configure-failed-remedy"),
     ))
 }
 

@@ -117,9 +117,9 @@ impl Connections {
                 Fate::Refused(Refused { code, message, values, .. }) => {
                     return Err(Failure::new(
                         ErrorCode::NotForReplay,
-                        tr!("the cluster does not let its time be moved"),
+                        tr!("replay-clock-rejected"),
                         format!("{code}: {}", refusal(code, message, values)),
-                        tr!("use a cluster that nobody else uses, or leave --identity out"),
+                        tr!("replay-clock-rejected-remedy"),
                     ));
                 }
             }

@@ -25,9 +25,9 @@ pub(super) async fn find(client: Client, args: &AgentMoveArgs) -> Result<Found, 
     for queue in args.queues() {
         if !ids.contains(queue.as_str()) {
             return Err(not_found(
-                tr!("there is no queue {queue}", queue),
-                tr!("the cluster has no queue with this id"),
-                tr!("`quorumcall queue list` shows what there is"),
+                tr!("queue-not-found", queue),
+                tr!("queue-not-found-cause"),
+                tr!("queue-not-found-remedy"),
             ));
         }
     }
@@ -36,9 +36,9 @@ pub(super) async fn find(client: Client, args: &AgentMoveArgs) -> Result<Found, 
         let sites = told.cluster.unwrap_or_default().sites;
         if !sites.iter().any(|there| there.id == site.as_str()) {
             return Err(not_found(
-                tr!("there is no site {site}", site),
-                tr!("the cluster has no site with this id"),
-                tr!("`quorumcall site list` shows what there is"),
+                tr!("site-not-found", site),
+                tr!("site-not-found-cause"),
+                tr!("site-not-found-remedy"),
             ));
         }
     }

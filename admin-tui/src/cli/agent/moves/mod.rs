@@ -83,7 +83,7 @@ fn parse_assignment(text: &str) -> Result<Assignment, String> {
     let grade = grade.parse().ok().and_then(|grade: u32| Grade::new(grade).ok());
     Ok(Assignment {
         queue: parse_queue(queue)?,
-        grade: grade.ok_or_else(|| tr!("write QUEUE=N, with a grade from 1 to 10"))?,
+        grade: grade.ok_or_else(|| tr!("agent-move-invalid-grade"))?,
     })
 }
 
@@ -133,7 +133,7 @@ pub(super) fn run(
             Ok::<_, Failure>(send_each(&client, &commands, reason.as_ref(), terminal).await)
         })?;
         let agents: Vec<_> = to_do.iter().map(|row| plan.row(*row).agent.as_str()).collect();
-        let failure = failure_of(&agents, &sent, tr!("moved"));
+        let failure = failure_of(&agents, &sent, tr!("word-moved"));
         for (row, sent) in to_do.iter().zip(sent) {
             plan.note(*row, sent.map_or_else(Outcome::skipped, |sent| sent.outcome()));
         }
@@ -146,29 +146,11 @@ fn question(args: &AgentMoveArgs, plan: &MovePlan, begun: Option<Begun>) -> Stri
     let served = args.to.iter().chain(args.serve.iter().map(|assignment| &assignment.queue));
     let served: Vec<_> = served.map(QueueId::as_str).collect();
     let queues = served.join(", ");
-    let span = begun.map_or_else(|| tr!("for good").to_owned(), |begun| begun.words());
+    let span = begun.map_or_else(|| tr!("duration-permanent").to_owned(), |begun| begun.words());
     match &args.to_site {
-        None => tr!(
-            "Move {count} agent to {queues} {span}?" | "Move {count} agents to {queues} {span}?",
-            count,
-            queues,
-            span
-        ),
-        Some(site) if queues.is_empty() => tr!(
-            "Move {count} agent, counted for {site}, {span}?"
-                | "Move {count} agents, counted for {site}, {span}?",
-            count,
-            site,
-            span
-        ),
-        Some(site) => tr!(
-            "Move {count} agent to {queues}, counted for {site}, {span}?"
-                | "Move {count} agents to {queues}, counted for {site}, {span}?",
-            count,
-            queues,
-            site,
-            span
-        ),
+        None => tr!("agent-move-confirm", count, queues, span),
+        Some(site) if queues.is_empty() => tr!("agent-move-confirm-site", count, site, span),
+        Some(site) => tr!("agent-move-confirm-queues-site", count, queues, site, span),
     }
 }
 

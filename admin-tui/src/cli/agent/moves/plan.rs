@@ -144,13 +144,9 @@ impl MovePlan {
         let (row, queue) = lacking?;
         Some(Failure::new(
             ErrorCode::Precondition,
-            tr!("nobody was moved"),
-            tr!(
-                "{agent} does not serve {queue}, so that there is nothing to replace",
-                agent = row.agent,
-                queue
-            ),
-            tr!("leave --from out to replace all that they serve, or leave this agent out"),
+            tr!("agent-move-failed"),
+            tr!("agent-move-not-in-queue", agent = row.agent, queue),
+            tr!("agent-move-not-in-queue-remedy"),
         ))
     }
 
@@ -213,10 +209,9 @@ impl Row {
             Some(Assignment { queue, grade: Grade::new(*grade).ok()? })
         });
         let then = then.collect::<Option<Vec<_>>>();
-        let then =
-            then.ok_or_else(|| incomplete(tr!("has an agent with queues of no proper name")))?;
+        let then = then.ok_or_else(|| incomplete(tr!("response-invalid-agent-queues")))?;
         let id = AgentId::new(&agent.id);
-        let id = id.map_err(|_| incomplete(tr!("has an agent of no proper name")))?;
+        let id = id.map_err(|_| incomplete(tr!("response-invalid-agent-id")))?;
         Ok(Self {
             home_site: home_now.clone(),
             agent: agent.id,
@@ -282,7 +277,7 @@ impl Printable for MovePlan {
             ]);
             if let Some(until) = row.moved_until_ms {
                 let (agent, until) = (plain(&row.agent), ahead(until, now_ms));
-                notes += &tr!("{agent} is moved until {until}; this takes its place", agent, until);
+                notes += &tr!("agent-move-replaces-existing", agent, until);
                 notes.push('\n');
             }
         }
@@ -304,16 +299,16 @@ impl Printable for MovePlan {
         let more = offered.iter().chain(&self.doubt).map(|text| format!("{}\n", plain(text)));
         let more: String = more.collect();
         let count = self.moves();
-        let mut all = vec![tr!("{count} agent moves" | "{count} agents move", count)];
+        let mut all = vec![tr!("agent-move-summary", count)];
         if let Some(site) = &self.to_site {
-            all.push(tr!("counted for {site}", site = plain(site)));
+            all.push(tr!("agent-move-summary-site", site = plain(site)));
         }
         all.push(match self.for_ms {
             Some(ms) => {
                 let until = ahead(now_ms.saturating_add(ms), now_ms);
-                tr!("back by themselves {until}", until)
+                tr!("agent-move-summary-expiry", until)
             }
-            None => tr!("for good").into(),
+            None => tr!("duration-permanent").into(),
         });
         format!(
             "{}{notes}\n{queues}{more}\n{}\n\n{}",

@@ -48,7 +48,7 @@ impl Target {
         let file = file.map_err(failed)?;
         // If the file system lacks locks, concurrent exports go undetected.
         if let Err(TryLockError::WouldBlock) = file.try_lock() {
-            return Err(write_failure(path, tr!("another export writes it now"), tr!("try again")));
+            return Err(write_failure(path, tr!("audit-export-locked"), tr!("remedy-try-again")));
         }
         let length = file.metadata().map_err(failed)?.len();
         let from = length.saturating_sub(TAIL_BYTES);
@@ -100,14 +100,14 @@ pub(super) fn hashes_in(path: &Path) -> Result<BTreeSet<u128>, Failure> {
 }
 
 fn no_export(path: &Path) -> Failure {
-    let why = tr!("its last line is no act of an audit trail");
-    write_failure(path, why, tr!("choose another name"))
+    let why = tr!("audit-export-foreign-file");
+    write_failure(path, why, tr!("remedy-choose-another-name"))
 }
 
 fn write_failure(path: &Path, why: &str, remedy: &str) -> Failure {
     Failure::new(
         ErrorCode::Precondition,
-        tr!("{file} cannot be written", file = path.display()),
+        tr!("file-write-failed", file = path.display()),
         why,
         remedy,
     )

@@ -73,7 +73,7 @@ pub(in crate::console::view) fn draw(
     let now_ms = board.now_ms(model.now);
     let who = match &alarm.acknowledged_by {
         Some(by) => holder(by, alarm.acknowledged_since_ms, now_ms),
-        None => tr!("nobody has it yet").into(),
+        None => tr!("console-alarm-not-acknowledged").into(),
     };
     let known = match &alarm.note {
         Some(note) => format!("{who}: {note}"),

@@ -21,7 +21,7 @@ fn mark_reached(phase: Phase) -> Phase {
 /// Marks a phase as due in `left_ms`.
 fn mark_due(phase: Phase, left_ms: u64) -> Phase {
     let left = duration(left_ms.next_multiple_of(1_000));
-    Phase { after: tr!("in {left}", left), ..phase }
+    Phase { after: tr!("console-time-left", left), ..phase }
 }
 
 pub(super) fn phases(board: &Board, course: &Course, now_ms: u64) -> Vec<Phase> {
@@ -31,33 +31,29 @@ pub(super) fn phases(board: &Board, course: &Course, now_ms: u64) -> Vec<Phase> 
     let is_drained = row.state == "drained";
     let is_elsewhere = board.nodes.iter().any(|node| node.state == "leading" && node.site != *site);
     let leader = course.leader.as_ref().map(|leader| leader.at_ms);
-    let leader = phase("leader", leader, tr!("another city leads"), "");
+    let leader = phase("leader", leader, tr!("console-drain-phase-leader"), "");
     let began = Some(course.began_ms).filter(|at| *at > 0);
-    let cordon = phase("cordon", began, &tr!("{site} gets no new calls", site), "");
-    let offers = |remark: &str| phase("offers", None, tr!("no calls ring there"), remark);
+    let cordon = phase("cordon", began, &tr!("console-drain-phase-no-new-calls", site), "");
+    let offers = |remark: &str| phase("offers", None, tr!("console-drain-phase-no-offers"), remark);
     let offers = match &row.drain {
         Some(drain) if !drain.deadline_passed && !is_drained => {
-            let remark = tr!("then offers go back to their places");
+            let remark = tr!("console-drain-phase-requeue");
             mark_due(offers(remark), drain.deadline_ms.saturating_sub(now_ms))
         }
         _ => mark_reached(offers("")),
     };
     let state = fixed("drained");
     let drained = |remark: &str| {
-        phase("drained", course.drained_ms, &tr!("{site} is {state}", site, state), remark)
+        phase("drained", course.drained_ms, &tr!("site-is-in-state", site, state), remark)
     };
     let (engaged, waiting) = (row.engaged, row.waiting);
     let drained = match is_drained {
         true => mark_reached(drained("")),
-        false => drained(&tr!(
-            "{engaged} left there, {waiting} waits" | "{engaged} left there, {waiting} wait",
-            waiting,
-            engaged
-        )),
+        false => drained(&tr!("console-drain-progress", waiting, engaged)),
     };
-    let what = tr!("{site} is in service", site);
-    let active = phase("active", course.active_ms, &what, tr!("by hand"));
-    let active = Phase { hint: tr!("r in cities (2)"), ..active };
+    let what = tr!("event-site-in-service", site);
+    let active = phase("active", course.active_ms, &what, tr!("console-phase-manual"));
+    let active = Phase { hint: tr!("console-phase-return-hint"), ..active };
     let active = match &row.drain {
         Some(drain) if !drain.expired => mark_due(active, drain.expiry_ms.saturating_sub(now_ms)),
         _ => active,
@@ -69,16 +65,12 @@ pub(super) fn phases(board: &Board, course: &Course, now_ms: u64) -> Vec<Phase> 
 /// Returns a one-line summary of the drain.
 pub(super) fn state(row: &SiteRow) -> (String, Tone) {
     let (site, state) = (&row.id, row.state_text());
-    let line = tr!("{site} is {state}", site, state);
+    let line = tr!("site-is-in-state", site, state);
     let (engaged, waiting) = (row.engaged, row.waiting);
     match row.state {
         "draining" => {
-            let left = tr!(
-                "{engaged} contact or offer left there"
-                    | "{engaged} contacts and offers left there",
-                engaged
-            );
-            let waiting = tr!("{waiting} waits" | "{waiting} wait", waiting);
+            let left = tr!("console-drain-phase-remaining", engaged);
+            let waiting = tr!("console-waiting-count", waiting);
             (format!("{line}; {left}, {waiting}"), Tone::Warning)
         }
         _ => (line, Tone::Plain),

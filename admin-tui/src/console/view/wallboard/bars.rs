@@ -72,9 +72,9 @@ fn all(board: &Board) -> Vec<Bar> {
             let (talk, ring) = (sum(|busy| busy.talking), sum(|busy| busy.ringing));
             let wrap_up = sum(|busy| busy.wrapping_up);
             vec![
-                bar(tr!("{count} talking", count = talk), talk, Tone::Plain),
-                bar(tr!("{count} ringing", count = ring), ring, Tone::Plain),
-                bar(tr!("{count} wrap-up", count = wrap_up), wrap_up, Tone::Plain),
+                bar(tr!("console-agents-talking", count = talk), talk, Tone::Plain),
+                bar(tr!("console-agents-ringing", count = ring), ring, Tone::Plain),
+                bar(tr!("console-agents-wrap-up", count = wrap_up), wrap_up, Tone::Plain),
             ]
         }
         None => {
@@ -83,8 +83,8 @@ fn all(board: &Board) -> Vec<Bar> {
             let ring = board.queues.iter().map(|queue| queue.offered).sum::<u32>().min(busy);
             let others = busy - ring;
             vec![
-                bar(tr!("{count} talking or wrap-up", count = others), others, Tone::Plain),
-                bar(tr!("{count} ringing", count = ring), ring, Tone::Plain),
+                bar(tr!("console-agents-talking-or-wrap-up", count = others), others, Tone::Plain),
+                bar(tr!("console-agents-ringing", count = ring), ring, Tone::Plain),
             ]
         }
     };
@@ -92,14 +92,14 @@ fn all(board: &Board) -> Vec<Bar> {
     let not_ready = sum(|agents| agents.not_ready);
     let unreachable = sum(|agents| agents.unreachable);
     bars.extend([
-        bar(tr!("{count} ready", count = free), free, Tone::Good),
-        bar(tr!("{count} not ready", count = not_ready), not_ready, Tone::Plain),
-        bar(tr!("{count} unreachable", count = unreachable), unreachable, Tone::Critical),
+        bar(tr!("console-agents-ready", count = free), free, Tone::Good),
+        bar(tr!("console-agents-not-ready", count = not_ready), not_ready, Tone::Plain),
+        bar(tr!("console-agents-unreachable", count = unreachable), unreachable, Tone::Critical),
     ]);
     // Non-zero only while a site is drained, lost or returning.
     let idle = sum(|agents| agents.out_of_service);
     if idle > 0 {
-        bars.push(bar(tr!("{count} out of service", count = idle), idle, Tone::Warning));
+        bars.push(bar(tr!("console-agents-out-of-service", count = idle), idle, Tone::Warning));
     }
     bars
 }
@@ -113,7 +113,8 @@ fn all(board: &Board) -> Vec<Bar> {
 fn draw_stacked(canvas: &mut Canvas<'_>, bars: &[Bar]) {
     let all: u32 = bars.iter().map(|bar| bar.count).sum();
     let x =
-        canvas.parts(KEY_HINT_WIDTH, 0, &[(" ", Tone::Plain), (tr!("AGENTS"), Tone::Title)]) + GAP;
+        canvas.parts(KEY_HINT_WIDTH, 0, &[(" ", Tone::Plain), (tr!("column-agents"), Tone::Title)])
+            + GAP;
     let words = bars.iter().map(|bar| bar.words.width() as u16 + 1).max().unwrap_or(0);
     let room = canvas.area.width.saturating_sub(x + words);
     for (y, bar) in (0..).zip(bars) {
@@ -134,7 +135,7 @@ fn draw_line(canvas: &mut Canvas<'_>, bars: &[Bar]) {
     // No gap follows the last bar.
     let taken = taken.saturating_sub(GAP);
     // Drop the heading if the numbers need the space.
-    let heading = format!(" {}  ", tr!("AGENTS"));
+    let heading = format!(" {}  ", tr!("column-agents"));
     let fits = KEY_HINT_WIDTH + heading.width() as u16 + taken <= width;
     let heading = if fits { heading.as_str() } else { ": " };
     let mut x = canvas.parts(KEY_HINT_WIDTH, 0, &[(heading, Tone::Title)]);

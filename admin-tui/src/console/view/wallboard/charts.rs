@@ -29,7 +29,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, model: &Model, board: &Board) {
     if lines < LINES_MIN || across == 0 {
         return;
     }
-    let words = tr!("answered in time in the last 8 hours, with the target as a line");
+    let words = tr!("console-chart-service-level");
     canvas.text(GAP, 0, width, words, Tone::Title);
     let each = width / across;
     // Cells per 15-minute interval.

@@ -72,14 +72,14 @@ impl Lines {
     /// Appends a count of the links from index `at` onwards.
     fn append_overflow_count(&self, rows: &mut Vec<(String, Tone)>, at: usize) {
         if let Some((_, tone)) = self.pairs.get(at) {
-            self.append_text(rows, &tr!("{count} more", count = self.pairs.len() - at), *tone);
+            self.append_text(rows, &tr!("list-count-more", count = self.pairs.len() - at), *tone);
         }
     }
 
     fn append_text(&self, rows: &mut Vec<(String, Tone)>, words: &str, tone: Tone) {
         match rows.last_mut() {
             None => {
-                rows.push((tr!("network, {age} ago: {line}", age = self.age, line = words), tone));
+                rows.push((tr!("console-network-status", age = self.age, line = words), tone));
             }
             // Reserve one cell for a trailing comma.
             Some((row, _)) if row.width() + 2 + words.width() < self.width => {

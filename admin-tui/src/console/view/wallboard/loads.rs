@@ -17,13 +17,13 @@ fn words(site: &SiteRow) -> Option<String> {
     let carriers = site.carried_by.as_ref()?.iter().enumerate();
     let with = carriers.map(|(at, carrier)| match at {
         // Only the first item spells out "with agents".
-        0 => tr!("{count} with agents in {site}", count = carrier.contacts, site = carrier.site),
-        _ => tr!("{count} in {site}", count = carrier.contacts, site = carrier.site),
+        0 => tr!("console-load-with-agents", count = carrier.contacts, site = carrier.site),
+        _ => tr!("console-load-at-site", count = carrier.contacts, site = carrier.site),
     });
     let mut parts: Vec<_> = with.collect();
     if site.waiting > 0 || parts.is_empty() {
-        parts.push(tr!("{waiting} waits" | "{waiting} wait", waiting = site.waiting));
+        parts.push(tr!("console-waiting-count", waiting = site.waiting));
     }
     let contacts = parts.join(", ");
-    Some(tr!("contacts via {site}: {contacts}", site = site.id, contacts))
+    Some(tr!("console-load-via-site", site = site.id, contacts))
 }

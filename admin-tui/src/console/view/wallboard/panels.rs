@@ -180,7 +180,7 @@ impl<'a> Panel<'a> {
             list::draw(&mut canvas.part(area), listing, &Place { selected, ..Place::default() });
         }
         if more > 0 {
-            let words = tr!("{count} more", count = more);
+            let words = tr!("list-count-more", count = more);
             canvas.text(2, self.above() + height, canvas.area.width, &words, Tone::Dim);
             if is_rest {
                 canvas.paint_row(self.above() + height, Tone::Selected);
@@ -234,7 +234,7 @@ fn reason(model: &Model, board: &Board, width: usize) -> Option<(String, Tone)> 
     let idle = row.agents.free + row.agents.out_of_service;
     let words = |reasons| {
         let why = contacts::why(stage, excluded, &board.sites, idle, reasons);
-        tr!("why {queue} waits: {why}", queue, why)
+        tr!("console-wait-reason", queue, why)
     };
     let fitting = (1..=contacts::REASONS_MAX).rev().map(words).find(|text| text.width() <= width);
     Some((fitting.unwrap_or_else(|| words(1)), tone))

@@ -130,18 +130,15 @@ impl QueueSummary {
 
 impl fmt::Display for QueueSummary {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&tr!("{visits} entered", visits = self.entered))?;
+        f.write_str(&tr!("replay-entries-total", visits = self.entered))?;
         for (visits, what) in [
-            (self.answered, tr!("{visits} answered", visits = self.answered)),
-            (self.abandoned, tr!("{visits} abandoned", visits = self.abandoned)),
-            (self.timed_out, tr!("{visits} timed out", visits = self.timed_out)),
-            (self.left_by_key, tr!("{visits} left by key", visits = self.left_by_key)),
-            (self.left_empty, tr!("{visits} left an empty queue", visits = self.left_empty)),
-            (self.no_end, tr!("{visits} without an end", visits = self.no_end)),
-            (
-                self.entered_before,
-                tr!("{visits} entered before the log", visits = self.entered_before),
-            ),
+            (self.answered, tr!("replay-entries-answered", visits = self.answered)),
+            (self.abandoned, tr!("replay-entries-abandoned", visits = self.abandoned)),
+            (self.timed_out, tr!("replay-entries-timed-out", visits = self.timed_out)),
+            (self.left_by_key, tr!("replay-entries-key-exit", visits = self.left_by_key)),
+            (self.left_empty, tr!("replay-entries-empty-exit", visits = self.left_empty)),
+            (self.no_end, tr!("replay-entries-unfinished", visits = self.no_end)),
+            (self.entered_before, tr!("replay-entries-before-log", visits = self.entered_before)),
         ] {
             if visits > 0 {
                 write!(f, ", {what}")?;

@@ -1,0 +1,10 @@
+//! Lookup keys of English texts. Shared with the build script.
+
+/// Returns the words of an English text joined by hyphens: `{count} agents wait.` becomes
+/// `count-agents-wait`. The web app uses these keys as its message ids.
+pub fn text_key(english: &str) -> String {
+    let words = english.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
+    let key = words.collect::<Vec<_>>().join("-");
+    // A Fluent id must start with a letter.
+    if key.starts_with(|c: char| c.is_ascii_digit()) { format!("n{key}") } else { key }
+}

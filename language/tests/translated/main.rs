@@ -1,0 +1,13 @@
+//! Checks that the sources, the English messages and their translations agree.
+
+mod catalogue;
+mod lexer;
+mod sources;
+mod web_app;
+
+use std::path::{Path, PathBuf};
+
+/// Returns the root of the workspace.
+fn root() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
+}

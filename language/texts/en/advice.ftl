@@ -1,0 +1,31 @@
+### Explanations of alarms.
+
+advice-ca-certificate = The first identities of the cluster expire with its CA certificate. Take a backup, and restore it with a new CA as docs/recovery.md describes.
+advice-client-certificate = Nodes reject an expired certificate. Gateways renew theirs at feature level 5 while a voter holds the CA key; their log says why a renewal fails. Otherwise install a new identity, reload its service, and revoke the old serial number.
+advice-clock-skew = The clock of its machine is wrong, so the node does not lead. Repair the time service there.
+advice-connector-down = Nobody takes new calls at the Asterisk there. Start its connector: `systemctl start quorumcall-gateway`.
+advice-credential-expiry = An expired credential no longer works. Issue a new one, then revoke the old one.
+advice-disk-full = Once the disk is full, the node ends. Remove what else is on it, or keep records for a shorter time.
+advice-disk-rollback = The node started with an older disk than it had, and counts as lost until it has caught up. Restart and drain nothing until then.
+advice-drain-expired = Its drain was to end by itself, and the city was not well then. It gets work as soon as you return it.
+advice-drill = A drill keeps the city out on purpose. Its nodes come back by themselves.
+advice-first-steps = Begin with:
+advice-https-certificate = Browsers and integrations reject an expired HTTPS certificate. Replace the files named in gateway.toml; the gateway needs no restart.
+advice-island = The city is cut off from the majority and serves its own callers. It hands them back when the line is mended. If it is gone for good, declare it lost, so that its calls are given up.
+advice-no-quorum = This node reaches no leader with a quorum, so it routes nothing and its figures and other alarms are frozen. Start the stopped nodes or repair the network. Do not wipe any node.
+advice-no-site-redundancy = If this city is lost, everything stops. Start the nodes that are silent, or add some in other cities.
+advice-node-address-mismatch = The others call the node elsewhere than its node.toml says. Tell them where it is now, or correct that file and restart it.
+advice-node-certificate = The others refuse the node once its certificate has ended. Its log says why it gets no new one.
+advice-node-cloned = The folder of the node was copied, and both run. Stop the copy, and delete its folder.
+advice-node-high-latency = Its line is slower than the profile allows, so it falls behind. Choose a slower profile in the node.toml of every node, and restart one after the other.
+advice-node-inbound-blocked = The node calls others, and none of them gets through to it. Open its port in every firewall and NAT on the way, or tell the others where they reach it.
+advice-node-unreachable = The node does not answer, and others of its city do. Start it on its machine: `systemctl start quorumcall-node`.
+advice-queue-below-target = Too few customers are answered in time. It ends once the last minutes are well: get agents back from their breaks, or move some there.
+advice-queue-long-wait = Somebody waits ten times as long as they should. Perhaps nobody has the skills, or all who have them are on a break.
+advice-queue-unserved = Customers wait, and no agent who may take them is on duty. It ends as soon as one is: get agents back from their breaks, or move some there.
+advice-schedule-expiring = The cluster cannot extend these times by itself. Apply the centre file again.
+advice-site-lost = No node there answers. Callers keep their places, and its agents can work in other cities. Start its nodes: it comes back by itself, or when you return it.
+advice-site-returning = Its nodes are back and know everything. It gets work as soon as you return it.
+advice-site-unreachable = No node there answers at present. If it comes and goes, its line is bad: declare it lost, so that its agents can work in other cities.
+advice-webhook-behind = Its receiver takes no events. They are kept for three days, and sent in order once it takes them.
+advice-webhook-missed-events = Its receiver did not take some events for three days. They are not sent again.

@@ -1,0 +1,43 @@
+### `quorumcall bench`.
+
+bench-against-invalid = write etcd=HOST:PORT or nats=HOST:PORT, such as etcd=127.0.0.1:2379
+bench-backlog-failed = not all contacts could be put in that are to wait
+bench-comparison-failed = { $system } could not be measured
+bench-comparison-failed-remedy = see that it runs and listens there without TLS; docs/bench.md has the commands
+bench-conditions-summary = fsync { $fsync }, tls { $tls }, states equal { $equal }
+bench-disk-failed = the disk cannot be measured: { $error }
+bench-duration-invalid = write 100ms to { $max }
+bench-failed = the benchmark came to no result
+bench-failed-remedy = see the logs of the nodes; try with less under way
+bench-failover-summary = their node was killed: all ready at others after { $seconds } s
+bench-failure-counts = refused { $refused }, unavailable { $unavailable }, unknown { $unknown }
+bench-latency-percentiles = p50 { $p50 } ms, p99 { $p99 } ms, p99.9 { $p99_9 } ms, max { $max } ms
+bench-login-incomplete = { $ready } of { $agents } agents logged in: { $last }
+bench-lose-node-invalid-cause = --lose-node kills a node that has sessions, and two others must be left
+bench-lose-node-invalid-remedy = add --path sessions, and --nodes 3 or more
+bench-no-logins = nobody logged in
+bench-node-restart-failed = node { $node } does not start again: { $error }
+bench-not-started = the benchmark does not begin
+bench-offers-overrun = offers came faster than this program could read them
+bench-phase-half-load = half load
+bench-phase-measuring = measured
+bench-progress-comparison = the same with { $against }
+bench-progress-killing-node = node { $node }, where everybody is, is killed
+bench-progress-logins = { $ready } of { $agents } agents are logged in
+bench-progress-preparing = { $agents } agents log in, { $waiting } contacts wait
+bench-progress-rate = { $what }: { $seconds } s, { $each } a second
+bench-rate-per-second = { $rate } /s
+bench-report-heading = { $mode } over { $path }: { $nodes } nodes, { $agents } agents, { $waiting } waiting, { $in_flight } under way, { $seconds } s
+bench-row-command-latency = latency of a command
+bench-row-comparison-latency = latency of it
+bench-row-contact-latency = latency of a contact
+bench-row-disk-sync = disk sync
+bench-row-half-load-command-latency = half load, a command
+bench-row-half-load-commands = half load, commands
+bench-row-half-load-contact-latency = half load, a contact
+bench-row-routed-contacts = routed contacts
+bench-sessions-ended = all sessions are over
+bench-sessions-summary = sessions: all ready after { $seconds } s, { $broken } broke
+bench-setup-failed = the contact centre could not be made: { $why }
+bench-stalled-cause = nothing was answered for { $seconds }s, { $missing } are under way
+bench-stalled-remedy = with enough agents for what is under way, see the logs of the nodes

@@ -1,0 +1,43 @@
+### `quorumcall bench`.
+
+bench-against-invalid = напишите etcd=HOST:PORT или nats=HOST:PORT, например etcd=127.0.0.1:2379
+bench-backlog-failed = не удалось добавить все обращения, которые должны ждать
+bench-comparison-failed = не удалось измерить { $system }
+bench-comparison-failed-remedy = проверьте, работает ли эта система и слушает ли по этому адресу без TLS; команды есть в docs/bench.md
+bench-conditions-summary = fsync: { $fsync }, TLS: { $tls }, состояние узлов одинаковое: { $equal }
+bench-disk-failed = не удалось измерить диск: { $error }
+bench-duration-invalid = можно от 100ms до { $max }
+bench-failed = измерение не дало результата
+bench-failed-remedy = посмотрите журналы узлов; попробуйте с меньшим --in-flight
+bench-failover-summary = их узел выключен: все готовы на других через { $seconds } с
+bench-failure-counts = отклонено { $refused }, недоступно { $unavailable }, неизвестно { $unknown }
+bench-latency-percentiles = p50 { $p50 } мс, p99 { $p99 } мс, p99,9 { $p99_9 } мс, макс. { $max } мс
+bench-login-incomplete = вошли операторы: { $ready } из { $agents }; последнее: { $last }
+bench-lose-node-invalid-cause = --lose-node выключает узел с сеансами, а два других должны остаться
+bench-lose-node-invalid-remedy = добавьте --path sessions и --nodes 3 или больше
+bench-no-logins = никто не вошёл
+bench-node-restart-failed = узел { $node } не запускается снова: { $error }
+bench-not-started = измерение не началось
+bench-offers-overrun = предложения поступали быстрее, чем программа успевала их читать
+bench-phase-half-load = нагрузка 50 %
+bench-phase-measuring = измеряем
+bench-progress-comparison = то же с { $against }
+bench-progress-killing-node = выключаем узел { $node }, на котором все
+bench-progress-logins = вошли операторы: { $ready } из { $agents }
+bench-progress-preparing = входят операторы ({ $agents }), ждут обращения ({ $waiting })
+bench-progress-rate = { $what }: { $seconds } с, { $each } в секунду
+bench-rate-per-second = { $rate } /с
+bench-report-heading = { $mode } через { $path }: узлов { $nodes }, операторов { $agents }, ждут { $waiting }, одновременно { $in_flight }, { $seconds } с
+bench-row-command-latency = задержка команды
+bench-row-comparison-latency = его задержка
+bench-row-contact-latency = задержка обращения
+bench-row-disk-sync = запись на диск
+bench-row-half-load-command-latency = задержка команды, 50 %
+bench-row-half-load-commands = команды, 50 %
+bench-row-half-load-contact-latency = задержка обращения, 50 %
+bench-row-routed-contacts = распределено обращений
+bench-sessions-ended = все сеансы закончились
+bench-sessions-summary = сеансы: все готовы через { $seconds } с, оборвалось { $broken }
+bench-setup-failed = не удалось создать контакт-центр: { $why }
+bench-stalled-cause = уже { $seconds } с нет ни одного ответа, в работе { $missing }
+bench-stalled-remedy = если операторов хватает, посмотрите журналы узлов

@@ -1,0 +1,33 @@
+### Errors of libraries and the operating system, recognised by their English wording.
+
+library-connect-error = нет соединения
+library-connection-error = ошибка соединения
+library-deadline-elapsed = время ожидания истекло
+library-dns-error = адрес не найден
+library-empty-integer = здесь должно быть число
+library-invalid-digit = это не целое число
+library-invalid-ip-address = это не IP-адрес, такой как 10.0.0.5
+library-number-too-large = число слишком большое
+library-send-request-error = не удалось отправить запрос
+library-tcp-connect-error = не удалось соединиться
+library-timeout-expired = время ожидания истекло
+library-tip-pass-as-value = если «{ $value }» — это само значение, напишите `{ $text }`
+library-tip-similar-exists = есть `{ $text }`
+library-tip-subcommand-exists = есть команда «{ $name }»: чтобы выполнить её, уберите перед ней `--`
+library-transport-error = ошибка связи
+library-value-below-minimum = нужно число не меньше { $min }, а не { $value }
+library-value-out-of-range = нужно число от { $min } до { $max }, а не { $value }
+os-address-in-use = адрес уже занят (ошибка { $code })
+os-address-lookup-failed = адрес не найден
+os-address-not-available = на этой машине нет такого адреса (ошибка { $code })
+os-broken-pipe = соединение оборвано (ошибка { $code })
+os-connection-refused = в соединении отказано (ошибка { $code })
+os-connection-reset = другая сторона разорвала соединение (ошибка { $code })
+os-connection-timed-out = соединение не установлено вовремя (ошибка { $code })
+os-name-not-known = такого имени нет
+os-network-unreachable = сеть недоступна (ошибка { $code })
+os-no-route-to-host = нет маршрута к этому адресу (ошибка { $code })
+os-no-space-left = на диске нет места (ошибка { $code })
+os-no-such-file = такого файла или папки нет (ошибка { $code })
+os-permission-denied = нет доступа (ошибка { $code })
+os-read-only-file-system = файловая система только для чтения (ошибка { $code })

@@ -1,0 +1,55 @@
+### Audit log commands.
+
+audit-cursor-invalid-cause = це не курсор експорту журналу аудиту
+audit-cursor-invalid-remedy = вкажіть інший файл курсора або видаліть цей, щоб експортувати з початку
+audit-cursor-unwritable-warning = попередження: не вдається записати { $file } ({ $error }), тож після ротації експорт почнеться з початку; скористайтеся --cursor-file
+audit-entries-expired = Дії до { $time } видалено.
+audit-export-done = { $count ->
+    [one] у { $file } додано { $count } дію
+    [few] у { $file } додано { $count } дії
+   *[other] у { $file } додано { $count } дій
+}
+audit-export-failed = дій не записано
+audit-export-foreign-file = його останній рядок — не дія з журналу дій
+audit-export-incomplete-cause = вузли, що відповідають, не мають частини записів за той час
+audit-export-incomplete-remedy = спробуйте пізніше або запитайте інший вузол, `--endpoint`; якщо їх більше немає на жодному вузлі, запишіть те, що є, в інший файл: `quorumcall audit export - > FILE`
+audit-export-locked = його зараз записує інший експорт
+audit-export-outdated-remedy = установіть тут програму того самого випуску, що й у кластері
+audit-gap = у журналі дій є прогалина
+audit-gap-entries-missing = бракує дій { $from }–{ $to }
+audit-gap-entry-altered = дія { $number } не така, як її записали
+audit-gap-entry-diverged = далі йде інша дія { $number }: кластер почав наново без своїх останніх дій
+audit-gap-entry-missing = бракує дії { $from }
+audit-gap-remedy = якщо їх видалено не через вік, скопіюйте журнал з іншого вузла, `--endpoint`, і порівняйте файли
+audit-invalid-request-id = напишіть його шістнадцятковими цифрами, як було показано
+audit-outcome-rejected = ВІДМОВА { $code }
+audit-retention-shortened = Від { $since } дії зберігаються лише { $kept }: так установлює { $principal }.
+audit-syslog-send-failed = { $server } не приймає дій
+audit-syslog-send-failed-remedy = перевірте адресу й сервер журналів; наступного разу ці дії буде надіслано знову
+audit-undo-confirm = { $count ->
+    [one] Скасувати { $count } дію?
+    [few] Скасувати { $count } дії?
+   *[other] Скасувати { $count } дій?
+}
+audit-undo-incomplete = скасовано не все
+audit-undo-not-found = за запитом { $request } немає нічого, що можна скасувати
+audit-undo-not-found-remedy = у `quorumcall audit list` є стовпець СКАСУВАТИ; --since шукає далі в минулому
+audit-undo-outcome-unknown = чи все скасовано
+audit-undo-superseded = залишено, як є: змінено від імені { $who }
+audit-verify-compare-hint = Порівняйте останній хеш із хешем запису { $last } у `quorumcall audit list -o json`.
+audit-verify-entries-missing = бракує записів з { $from } по { $to }
+audit-verify-entry-missing = бракує запису { $from }
+audit-verify-failed = експорт журналу аудиту не пройшов перевірку
+audit-verify-failed-remedy = збережіть ці файли, експортуйте журнал аудиту в новий файл і порівняйте
+audit-verify-field-altered = поле { $field } запису { $number } змінено
+audit-verify-hash-mismatch = запис { $number } не відповідає своєму хешу
+audit-verify-legacy-lines = рядків без хешованих байтів, як їх записували попередні версії: { $count }
+audit-verify-malformed-line = рядок не є експортованим записом аудиту
+audit-verify-no-entries = у ньому немає записів, які можна перевірити
+audit-verify-no-hash = запис не має хешу
+audit-verify-out-of-order = запис { $number } повторюється або порушує порядок
+audit-verify-range-full = записи з 1 по { $last }
+audit-verify-range-partial = записи з { $first } по { $last }; ПОПЕРЕДНІХ ЗАПИСІВ ТУТ НЕМАЄ
+audit-verify-two-hashes = запис { $number } трапляється з двома хешами, як після відновлення з резервної копії
+audit-verify-undecodable = запис { $number } пошкоджено або створено новішою версією
+response-empty-audit-entry = містить дію, але не вказує, яку саме

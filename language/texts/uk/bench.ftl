@@ -1,0 +1,43 @@
+### `quorumcall bench`.
+
+bench-against-invalid = напишіть etcd=HOST:PORT або nats=HOST:PORT, наприклад etcd=127.0.0.1:2379
+bench-backlog-failed = не вдалося додати всі звернення, які мають чекати
+bench-comparison-failed = не вдалося виміряти { $system }
+bench-comparison-failed-remedy = перевірте, чи працює ця система і чи слухає за цією адресою без TLS; команди є в docs/bench.md
+bench-conditions-summary = fsync: { $fsync }, TLS: { $tls }, стан вузлів однаковий: { $equal }
+bench-disk-failed = не вдалося виміряти диск: { $error }
+bench-duration-invalid = можна від 100ms до { $max }
+bench-failed = вимірювання не дало результату
+bench-failed-remedy = перегляньте журнали вузлів; спробуйте з меншим --in-flight
+bench-failover-summary = їхній вузол вимкнено: усі готові на інших через { $seconds } с
+bench-failure-counts = відхилено { $refused }, недоступно { $unavailable }, невідомо { $unknown }
+bench-latency-percentiles = p50 { $p50 } мс, p99 { $p99 } мс, p99,9 { $p99_9 } мс, макс. { $max } мс
+bench-login-incomplete = увійшли оператори: { $ready } із { $agents }; останнє: { $last }
+bench-lose-node-invalid-cause = --lose-node вимикає вузол із сеансами, а два інші мають лишитися
+bench-lose-node-invalid-remedy = додайте --path sessions і --nodes 3 або більше
+bench-no-logins = ніхто не ввійшов
+bench-node-restart-failed = вузол { $node } не запускається знову: { $error }
+bench-not-started = вимірювання не почалося
+bench-offers-overrun = пропозиції надходили швидше, ніж програма встигала їх читати
+bench-phase-half-load = навантаження 50 %
+bench-phase-measuring = вимірюємо
+bench-progress-comparison = те саме з { $against }
+bench-progress-killing-node = вимикаємо вузол { $node }, на якому всі
+bench-progress-logins = увійшли оператори: { $ready } із { $agents }
+bench-progress-preparing = входять оператори ({ $agents }), чекають звернення ({ $waiting })
+bench-progress-rate = { $what }: { $seconds } с, { $each } за секунду
+bench-rate-per-second = { $rate } /с
+bench-report-heading = { $mode } через { $path }: вузлів { $nodes }, операторів { $agents }, чекають { $waiting }, одночасно { $in_flight }, { $seconds } с
+bench-row-command-latency = затримка команди
+bench-row-comparison-latency = його затримка
+bench-row-contact-latency = затримка звернення
+bench-row-disk-sync = запис на диск
+bench-row-half-load-command-latency = затримка команди, 50 %
+bench-row-half-load-commands = команди, 50 %
+bench-row-half-load-contact-latency = затримка звернення, 50 %
+bench-row-routed-contacts = розподілені звернення
+bench-sessions-ended = усі сеанси закінчилися
+bench-sessions-summary = сеанси: усі готові через { $seconds } с, обірвалося { $broken }
+bench-setup-failed = не вдалося створити контакт-центр: { $why }
+bench-stalled-cause = уже { $seconds } с немає жодної відповіді, у роботі { $missing }
+bench-stalled-remedy = якщо операторів вистачає, перегляньте журнали вузлів

@@ -1,0 +1,33 @@
+### Errors of libraries and the operating system, recognised by their English wording.
+
+library-connect-error = немає з’єднання
+library-connection-error = помилка з’єднання
+library-deadline-elapsed = час очікування минув
+library-dns-error = адресу не знайдено
+library-empty-integer = тут має бути число
+library-invalid-digit = це не ціле число
+library-invalid-ip-address = це не IP-адреса, така як 10.0.0.5
+library-number-too-large = число завелике
+library-send-request-error = не вдалося надіслати запит
+library-tcp-connect-error = не вдалося з’єднатися
+library-timeout-expired = час очікування минув
+library-tip-pass-as-value = якщо «{ $value }» — це саме значення, напишіть `{ $text }`
+library-tip-similar-exists = є `{ $text }`
+library-tip-subcommand-exists = є команда «{ $name }»: щоб виконати її, приберіть перед нею `--`
+library-transport-error = помилка зв’язку
+library-value-below-minimum = потрібне число, не менше за { $min }, а не { $value }
+library-value-out-of-range = потрібне число від { $min } до { $max }, а не { $value }
+os-address-in-use = адресу вже зайнято (помилка { $code })
+os-address-lookup-failed = адресу не знайдено
+os-address-not-available = на цій машині немає такої адреси (помилка { $code })
+os-broken-pipe = з’єднання обірвано (помилка { $code })
+os-connection-refused = у з’єднанні відмовлено (помилка { $code })
+os-connection-reset = інша сторона розірвала з’єднання (помилка { $code })
+os-connection-timed-out = з’єднання не встановлено вчасно (помилка { $code })
+os-name-not-known = такого імені немає
+os-network-unreachable = мережа недоступна (помилка { $code })
+os-no-route-to-host = немає маршруту до цієї адреси (помилка { $code })
+os-no-space-left = на диску немає місця (помилка { $code })
+os-no-such-file = такого файла або теки немає (помилка { $code })
+os-permission-denied = немає доступу (помилка { $code })
+os-read-only-file-system = файлова система лише для читання (помилка { $code })
