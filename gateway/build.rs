@@ -27,7 +27,11 @@ fn main() {
     for file in fs::read_dir(PAGES).expect("a folder") {
         let path = file.expect("a file").path();
         if path.extension().is_some_and(|end| KINDS.iter().any(|kind| end == *kind)) {
-            let name = path.file_name().expect("it is in a folder").to_str().expect("ASCII");
+            let name = path
+                .file_name()
+                .expect("a directory entry has a file name")
+                .to_str()
+                .expect("ASCII");
             files.insert(name.to_owned(), read(&path));
         }
     }
@@ -35,18 +39,21 @@ fn main() {
         let texts = format!("../language/texts/{language}/pages.ftl");
         files.insert(format!("{language}.ftl"), read(Path::new(&texts)));
     }
-    let into = PathBuf::from(env::var_os("OUT_DIR").expect("Cargo names a folder"));
+    let into = PathBuf::from(env::var_os("OUT_DIR").expect("Cargo sets OUT_DIR"));
     let mut list = String::new();
     for (name, text) in &files {
         let whole = OF_PAGES.contains(&name.as_str()).then(|| with_imports(name, &files));
         let mut compressed = GzEncoder::new(Vec::new(), Compression::best());
-        compressed.write_all(whole.as_ref().unwrap_or(text).as_bytes()).expect("there is memory");
+        compressed
+            .write_all(whole.as_ref().unwrap_or(text).as_bytes())
+            .expect("writing to memory cannot fail");
         let path = into.join(name);
-        fs::write(&path, compressed.finish().expect("there is memory")).expect("it is writable");
+        fs::write(&path, compressed.finish().expect("writing to memory cannot fail"))
+            .expect("OUT_DIR is writable");
         list += &format!("({:?}, include_bytes!({path:?})),\n", address(name));
     }
     // Included by `src/http/pages.rs`.
-    fs::write(into.join("files.rs"), format!("&[{list}]")).expect("it is writable");
+    fs::write(into.join("files.rs"), format!("&[{list}]")).expect("OUT_DIR is writable");
 }
 
 fn read(path: &Path) -> String {
@@ -83,15 +90,17 @@ fn add<'a>(name: &'a str, files: &'a Files, added: &mut BTreeSet<&'a str>, whole
     for line in code(&files[name]) {
         match line.split_once(' ') {
             Some(("import", import)) => {
-                let (names, from) = import.split_once(" from './").expect("names, and a file here");
+                let (names, from) = import
+                    .split_once(" from './")
+                    .expect("an import names a file in the same directory");
                 let from = from.trim_end_matches('\'');
                 add(from, files, added, whole);
                 body += &format!("const {names} = SCRIPTS['{from}'];\n");
             }
             Some(("export", what)) => {
                 let declared = EXPORTED.iter().find_map(|kind| what.strip_prefix(kind));
-                let declared =
-                    declared.unwrap_or_else(|| panic!("{name}: only {EXPORTED:?}: {line}"));
+                let declared = declared
+                    .unwrap_or_else(|| panic!("{name}: only {EXPORTED:?} can be exported: {line}"));
                 exports.extend(declared.split(|c: char| !c.is_alphanumeric() && c != '_').next());
                 body += &format!("{what}\n");
             }
@@ -111,7 +120,7 @@ fn code(script: &str) -> Vec<&str> {
         let has_code = text.split_once("*/").is_some_and(|(_, rest)| !rest.is_empty());
         if text.starts_with("/*") && !has_code {
             while !text.ends_with("*/") {
-                text = lines.next().expect("a comment has an end");
+                text = lines.next().expect("every comment is terminated");
             }
         } else if !text.starts_with("//") {
             code.push(line);

@@ -99,35 +99,38 @@ texts! {
     /// A critical condition has ended, and its alarm is still shelved.
     critical_over() = "the critical condition has ended, and is listed until its shelving ends";
     /// A site is lost.
-    site_lost(site) = "{site} is lost: nobody is offered anything there";
+    site_lost(site) = "site {site} is down: no contacts are routed there";
     /// A drained site was shut down as planned.
-    site_off(site) = "{site} is drained, and its nodes are off";
+    site_off(site) = "site {site} is drained and its nodes are shut down";
     /// A lost site may only be partitioned and running in island mode.
-    may_be_island(site) = "{site} may be serving its own callers: their places are kept until it is back";
+    may_be_island(site) = "site {site} may be in island mode: its callers keep their queue positions until it \
+         reconnects";
     /// This island's site is partitioned from the cluster.
-    island(site) = "{site} is cut off from the other cities: it serves its own callers, and no others";
+    island(site) = "site {site} is partitioned and in island mode: it serves local callers only";
     /// A site is unreachable but not yet declared lost.
-    site_silent(site) = "no node of {site} answers: nobody is offered anything there";
+    site_silent(site) = "all nodes at {site} are unreachable: no contacts are routed there";
     /// A site is waiting for an operator to return it to service.
-    site_returning(site) = "{site} is back and waits for `quorumcall site return {site}`";
+    site_returning(site) = "site {site} has recovered and is waiting for `quorumcall site return {site}`";
     /// A site did not return to service when its drain expired.
-    drain_expired(site) = "{site} was not well when its drain expired: it gets no work";
+    drain_expired(site) = "site {site} was unhealthy when its drain expired and remains out of service";
     /// A disk will soon be full.
     disk_full(node, site, percent) = "the disk of node {node} at {site} is over {percent} % full";
     /// A disk was rolled back and lacks entries that its node had acknowledged.
-    disk_went_back(node, site) = "the disk of node {node} at {site} went back in time: the node counts as lost until it has caught up";
+    disk_went_back(node, site) = "disk rollback on node {node} at {site}: the node is treated as down until it catches up";
     /// A node has caught up after a disk rollback.
-    disk_caught_up(node, site) = "the disk of node {node} at {site} went back in time, and the node has caught up: look for the cause";
+    disk_caught_up(node, site) = "node {node} at {site} has caught up after a disk rollback: investigate the cause";
     /// A node's data directory was cloned, and both copies are running.
-    disk_runs_twice(node, one, other) = "the disk of node {node} runs twice, at {one} and {other}: stop the copy";
+    disk_runs_twice(node, one, other) = "node {node} was cloned and is running at both {one} and {other}: stop the clone";
     /// Peers use a different address for a node than the node's own configuration.
-    node_elsewhere(node, at, says) = "node {node} is at {says}, others call {at}: see `quorumcall node address`";
+    node_elsewhere(node, at, says) = "node {node} advertises {says}, but its peers use {at}: see `quorumcall node address`";
     /// The link to a node is too slow for the Raft timing profile.
-    node_far(node) = "node {node} is further away than the profile in node.toml allows: choose a slower one on every node";
+    node_far(node) = "latency to node {node} is too high for the profile in node.toml: set a slower profile \
+         on every node";
     /// A node can reach its peers, but they cannot reach the node.
-    node_unreachable(node, at) = "others cannot reach node {node} at {at}: see firewalls, NAT, and `quorumcall node address`";
+    node_unreachable(node, at) = "peers cannot reach node {node} at {at}: check firewalls, NAT and `quorumcall node \
+         address`";
     /// A node cannot renew its certificate.
-    certificate_ends(node, site) = "the certificate of node {node} at {site} ends, and is not renewed";
+    certificate_ends(node, site) = "the certificate of node {node} at {site} expires soon and has not been renewed";
     /// A node's certificate has expired.
     node_certificate_expired(node, site) = "the certificate of node {node} at {site} has expired";
     /// A client certificate expires soon.
@@ -151,7 +154,7 @@ texts! {
     /// The cluster's CA certificate has expired.
     ca_certificate_expired(date) = "the CA certificate expired on {date}";
     /// More credentials are expiring than can have individual alarms.
-    more_credentials_expire() = "more credentials expire soon than are listed here";
+    more_credentials_expire() = "further credentials expire soon but are not listed individually";
     /// The remedy for an expiring certificate while a node holds the CA key.
     issue_online(principal) = "run `quorumcall identity issue {principal} --out FILE`";
     /// The remedy while the CA key is offline.
@@ -159,29 +162,30 @@ texts! {
     /// The remedy while the CA key is offline, for a principal whose offline certificates are rejected.
     install_ca_key() = "copy the CA key to a voter as authority.pem";
     /// A node is unreachable while other nodes of its site respond.
-    node_silent(node, site) = "node {node} at {site} does not answer";
+    node_silent(node, site) = "node {node} at {site} is unreachable";
     /// A node's clock is skewed.
-    clock_off(node, site, ms) = "the clock of node {node} at {site} is off by over {ms} ms";
+    clock_off(node, site, ms) = "clock skew on node {node} at {site} exceeds {ms} ms";
     /// An Asterisk connector is down, so its site takes no new calls.
-    connector_gone(id, site) = "connector {id} is gone: no new calls at {site}";
+    connector_gone(id, site) = "connector {id} is disconnected: site {site} cannot take new calls";
     /// The cluster would lose quorum if a site failed.
-    no_spare_city(site) = "nothing goes on without {site}: more voters are needed elsewhere";
+    no_spare_city(site) = "losing site {site} would break quorum: more voters are needed at other sites";
     /// A calendar's opening hours run out soon.
-    calendar_ends(calendar) = "calendar {calendar} ends soon; its queues count as open then";
+    calendar_ends(calendar) = "calendar {calendar} expires soon; its queues will then be treated as open";
     /// A calendar is no longer extended automatically and will run out.
-    calendar_outdated(calendar) = "calendar {calendar} was changed without its rules: it will end";
+    calendar_outdated(calendar) = "calendar {calendar} was changed without its recurrence rules and will expire";
     /// The list of reporting days runs out soon.
-    days_end() = "reporting days end soon; later ones begin an hour early or late";
+    days_end() = "the list of reporting days runs out soon; later days may start an hour early or late";
     /// The list of reporting days is no longer extended automatically and will run out.
-    days_outdated() = "reporting days were changed without their rules: they will end";
+    days_outdated() = "the list of reporting days was changed without its recurrence rules and will run out";
     /// A webhook's receiver is not responding.
-    webhook_behind(webhook) = "events for webhook {webhook} have been waiting for more than an hour";
+    webhook_behind(webhook) = "deliveries to webhook {webhook} are more than an hour behind";
     /// A webhook's receiver was down for so long that it missed events.
-    webhook_missed(webhook) = "webhook {webhook} did not take some events in time: they are lost to it";
+    webhook_missed(webhook) = "webhook {webhook} missed events that expired before they could be delivered";
     /// Contacts are waiting in a queue that has no agent on duty.
-    queue_unserved(queue) = "customers wait in {queue}, and nobody is there for them: get agents ready, or move some there";
+    queue_unserved(queue) = "queue {queue} has waiting contacts but no agents on duty: set agents to ready or move \
+         agents to it";
     /// A queue is currently missing its service level target.
-    queue_behind(queue, percent, seconds) = "{queue} misses its target of {percent} % answered within {seconds} s";
+    queue_behind(queue, percent, seconds) = "queue {queue} is below its service level target of {percent} % within {seconds} s";
     /// A contact has been waiting for too long.
-    queue_waiting(queue, seconds) = "somebody has been waiting in {queue} for more than {seconds} s";
+    queue_waiting(queue, seconds) = "the longest wait in queue {queue} exceeds {seconds} s";
 }

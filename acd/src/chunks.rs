@@ -117,7 +117,7 @@ impl<T: Clone> Chunks<T> {
             self.chunks.push_back(Arc::new(Vec::with_capacity(CHUNK_LEN as usize)));
         }
         let Some(last) = self.chunks.back_mut() else {
-            unreachable!("a chunk that is not full is there");
+            unreachable!("a chunk with free space must exist");
         };
         own(last).push(value);
         self.next += 1;

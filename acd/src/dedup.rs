@@ -81,7 +81,10 @@ pub(crate) struct Remembered {
 
 /// Number of hash buckets. Exceeds the number of contacts to keep collisions rare.
 const BUCKETS: usize = 1 << 17;
-const _: () = assert!(BUCKETS >= limits::REMEMBERED_MAX, "each contact has a link of its own");
+const _: () = assert!(
+    BUCKETS >= limits::REMEMBERED_MAX,
+    "there must be a bucket for every remembered contact"
+);
 
 /// Maps an id hash to its bucket, or a list position to its link.
 fn bucket_index(number: u64) -> usize {
@@ -225,7 +228,7 @@ impl AnsweredRequest {
                 | Reply::LoggedIn { .. }
                 | Reply::Verdicts(_)
                 | Reply::Checkpoint { .. },
-            ) => unreachable!("administration gets no other answers"),
+            ) => unreachable!("administrative commands produce no other replies"),
             Err(rejection) => out.u8(4).str(rejection.code()),
         };
         // Omitted when absent, for hash compatibility with older states.

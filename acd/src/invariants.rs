@@ -37,7 +37,7 @@ impl Centre {
     ///   that a restore reproduces them.
     pub fn check_invariants(&self) -> Result<(), String> {
         if self.state_hash() != self.recompute_state_hash() {
-            return Err("the incremental hash differs from the hash of the whole state".into());
+            return Err("the incremental hash differs from the full state hash".into());
         }
         self.check_agents()?;
         self.check_contacts()?;
@@ -55,7 +55,11 @@ impl Centre {
             for contact in &agent.work {
                 let contact = self.contacts.get(*contact);
                 let Some(with) = contact.stage.engagement().filter(|w| w.agent == slot) else {
-                    return Err(format!("{} has {} which is elsewhere", agent.id(), contact.id));
+                    return Err(format!(
+                        "{} holds {}, which is not assigned to that agent",
+                        agent.id(),
+                        contact.id
+                    ));
                 };
                 load[contact.channel.medium().index()] += 1;
                 tokens.push(with.token);
@@ -66,45 +70,49 @@ impl Centre {
                     _ => false,
                 };
                 if is_offered && agent.live_session().is_none() {
-                    return Err(format!("{} is offered {} but is gone", agent.id(), contact.id));
+                    return Err(format!(
+                        "{} is offered {} but has no live session",
+                        agent.id(),
+                        contact.id
+                    ));
                 }
             }
             for passed_on in &agent.passed_on {
                 load[passed_on.medium.index()] += 1;
                 if self.passed_on.get(&passed_on.token) != Some(&slot) {
                     return Err(format!(
-                        "{}: wrap-up of {:?} is lost",
+                        "{}: wrap-up of {:?} is not tracked",
                         agent.id(),
                         passed_on.token
                     ));
                 }
             }
             if load != agent.load {
-                return Err(format!("{}: load is {:?}, not {load:?}", agent.id(), agent.load));
+                return Err(format!("{}: load is {:?}, expected {load:?}", agent.id(), agent.load));
             }
             let mut phones = agent.phones().chain(agent.left_phone.as_deref());
             if phones.any(|phone| self.sites.find(phone.site.as_str()).is_none()) {
-                return Err(format!("{}: a phone is nowhere", agent.id()));
+                return Err(format!("{}: phone has no site", agent.id()));
             }
             if agent.left_phone.is_some() && !self.has_call_or_offer(slot) {
-                return Err(format!("{} has left a phone without a call", agent.id()));
+                return Err(format!("{} released a phone but has no call", agent.id()));
             }
             if agent.session.is_none() && agent.session_phone.is_some() {
-                return Err(format!("{} is offline with a phone", agent.id()));
+                return Err(format!("{} is offline but still has a phone", agent.id()));
             }
             if !tokens.is_sorted() {
-                return Err(format!("{}: work is not in the order it came", agent.id()));
+                return Err(format!("{}: work is not in arrival order", agent.id()));
             }
             let takes = agent
                 .live_session()
                 .is_some_and(|session| self.sites.get(session.site).takes_offers(self.version));
             let open = if takes { agent.open_media() } else { crate::channel::Media::NONE };
             if self.matcher.standing_of(slot).media != open {
-                return Err(format!("{}: the matcher has another standing", agent.id()));
+                return Err(format!("{}: the matcher's agent state is out of date", agent.id()));
             }
             if let Some(contact) = self.matcher.best_contact(slot, self.view()) {
                 let contact = &self.contacts.get(contact).id;
-                return Err(format!("{contact} waits although {} is free", agent.id()));
+                return Err(format!("{contact} is waiting although {} is available", agent.id()));
             }
         }
         Ok(())
@@ -117,7 +125,7 @@ impl Centre {
             let expected = usize::from(contact.stage == Stage::Queued);
             if places != expected {
                 return Err(format!(
-                    "{} is {} in {places} places",
+                    "{} is {} but appears in {places} waiting lists",
                     contact.id,
                     contact.stage.word()
                 ));
@@ -125,30 +133,33 @@ impl Centre {
             if let Some(with) = contact.stage.engagement() {
                 let work = &self.agents.get(with.agent).work;
                 if work.iter().filter(|c| **c == slot).count() != 1 {
-                    return Err(format!("{} is not once with its agent", contact.id));
+                    return Err(format!("{} is not listed exactly once by its agent", contact.id));
                 }
             }
             let ends = contact.deadline().is_some()
                 || matches!(contact.stage, Stage::Scheduled { .. }) && contact.review.is_some();
             if !ends {
-                return Err(format!("{} is {} for ever", contact.id, contact.stage.word()));
+                return Err(format!("{} is {} with no deadline", contact.id, contact.stage.word()));
             }
             if contact.stage == Stage::Queued {
                 if let Some(choice) = self.matcher.best_agent(slot, self.view()) {
                     let agent = self.agents.get(choice.agent).id();
-                    return Err(format!("{} waits although {agent} is free", contact.id));
+                    return Err(format!("{} is waiting although {agent} is available", contact.id));
                 }
                 if self.lacks_ingress(slot) {
-                    return Err(format!("{} waits without its ingress", contact.id));
+                    return Err(format!("{} is waiting without an ingress", contact.id));
                 }
                 if let Some(agent) = self.matcher.waits_for(slot)
                     && !self.media_waited_for(agent).contains(contact.channel.medium())
                 {
                     let agent = self.agents.get(agent).id();
-                    return Err(format!("{} waits for {agent} in vain", contact.id));
+                    return Err(format!(
+                        "{} is waiting for {agent}, who cannot take it",
+                        contact.id
+                    ));
                 }
                 if self.closed.find(&contact.id).is_some() {
-                    return Err(format!("{} is live and closed", contact.id));
+                    return Err(format!("{} is both live and closed", contact.id));
                 }
             }
         }
@@ -161,19 +172,19 @@ impl Centre {
             let all: Vec<_> = self.contacts.iter().filter(|c| c.queue == slot).collect();
             let in_line = all.iter().filter(|c| c.is_in_line(self.version)).count();
             if (queue.contacts as usize, queue.length as usize) != (all.len(), in_line) {
-                return Err(format!("queue {}: counts are off", queue.id()));
+                return Err(format!("queue {}: counts are inconsistent", queue.id()));
             }
         }
         for slot in self.sites.slots() {
             let site = self.sites.get(slot);
             let engaged = self.contacts.iter().filter_map(|c| c.stage.engagement());
             if engaged.filter(|with| with.site == slot).count() != site.engaged as usize {
-                return Err(format!("site {}: engaged is off", site.id()));
+                return Err(format!("site {}: engaged count is inconsistent", site.id()));
             }
         }
         let mut numbers = BTreeSet::new();
         if !self.contacts.iter().all(|c| numbers.insert(c.seq)) {
-            return Err("two contacts have the same number".into());
+            return Err("two contacts have the same sequence number".into());
         }
         Ok(())
     }
@@ -187,13 +198,13 @@ impl Centre {
                 return Err(format!("{}: a certificate is listed twice", holder.id));
             }
             if holder.id.as_str().starts_with("node-") {
-                return Err(format!("{} has certificates listed", holder.id));
+                return Err(format!("{} must not have listed certificates", holder.id));
             }
         }
         let admin = Roles::of(&[Role::Admin]);
         let is_admin = |p: &Principal| p.roles.any_of(admin) && !self.is_revoked(&p.id);
         if self.cluster.is_some() && !self.principals.iter().any(is_admin) {
-            return Err("no admin is left who has a certificate that is good".into());
+            return Err("no admin has a valid certificate".into());
         }
         Ok(())
     }
@@ -201,11 +212,11 @@ impl Centre {
     fn check_operations_state(&self) -> Result<(), String> {
         if self.elevations.len() > limits::ELEVATIONS_MAX || self.alarms.len() > limits::ALARMS_MAX
         {
-            return Err("there are more elevations or alarms than there may be".into());
+            return Err("the number of elevations or alarms exceeds its limit".into());
         }
         match self.elevations.keys().all(|number| *number <= self.last_seq) {
             true => Ok(()),
-            false => Err("an elevation has a number that was not drawn".into()),
+            false => Err("an elevation has an unallocated sequence number".into()),
         }
     }
 
@@ -221,10 +232,13 @@ impl Centre {
                 None => (None, Standing::default()),
             };
             if self.matcher.supply_key_of(slot) != class.as_ref() {
-                return Err(format!("{} is in another class", agent.id()));
+                return Err(format!("{} is in the wrong routing class", agent.id()));
             }
             if self.matcher.standing_of(slot) != stands {
-                return Err(format!("{} stands elsewhere in the class", agent.id()));
+                return Err(format!(
+                    "{} is at the wrong position in its routing class",
+                    agent.id()
+                ));
             }
         }
         for slot in self.contacts.slots() {
@@ -235,11 +249,11 @@ impl Centre {
             let preferred = contact.preferred.as_ref();
             let line = preferred.and_then(|p| self.agents.find(p.agent.as_str()));
             if self.matcher.waits_for(slot) != line {
-                return Err(format!("{} is in another line", contact.id));
+                return Err(format!("{} is in the wrong waiting line", contact.id));
             }
             let class = preferred.is_none().then(|| self.demand_key(contact));
             if self.matcher.demand_key_of(slot) != class.as_ref() {
-                return Err(format!("{} is in another class", contact.id));
+                return Err(format!("{} is in the wrong routing class", contact.id));
             }
         }
         Ok(())

@@ -13,7 +13,7 @@ pub(crate) fn own<T: Clone>(shared: &mut Arc<T>) -> &mut T {
     }
     match Arc::get_mut(shared) {
         Some(value) => value,
-        None => unreachable!("nobody else has it"),
+        None => unreachable!("the value must be uniquely owned"),
     }
 }
 

@@ -219,7 +219,7 @@ impl<T: Entity> Table<T> {
     pub fn get(&self, slot: Slot<T>) -> &T {
         match self.value(slot.number) {
             Some(value) => value,
-            None => unreachable!("an empty slot is referred to"),
+            None => unreachable!("a referenced slot must be occupied"),
         }
     }
 
@@ -237,7 +237,7 @@ impl<T: Entity> Table<T> {
         self.mark_changed(slot.number);
         match self.value_mut(slot.number) {
             Some(value) => value,
-            None => unreachable!("an empty slot is referred to"),
+            None => unreachable!("a referenced slot must be occupied"),
         }
     }
 
@@ -252,7 +252,7 @@ impl<T: Entity> Table<T> {
     /// Adds an entity whose id is not in the table yet.
     pub(crate) fn insert(&mut self, value: T) -> Slot<T> {
         let key_hash = xxh3_64(value.key().as_bytes());
-        debug_assert!(self.find(value.key()).is_none(), "the id is new");
+        debug_assert!(self.find(value.key()).is_none(), "the id must not already exist");
         let number = self.free.pop().unwrap_or_else(|| {
             let number = self.notes.len();
             if number.is_multiple_of(PAGE) {
@@ -274,7 +274,7 @@ impl<T: Entity> Table<T> {
     pub(crate) fn remove(&mut self, slot: Slot<T>) -> T {
         let number = slot.number;
         let Some(value) = self.value_mut(number).take() else {
-            unreachable!("an empty slot is referred to");
+            unreachable!("a referenced slot must be occupied");
         };
         let notes = &mut self.notes[number as usize];
         self.sum = self.sum.wrapping_sub(notes.counted());
@@ -425,7 +425,7 @@ impl<T: Entity> Fork<T> {
     pub(crate) fn get(&self, slot: Slot<T>) -> &T {
         match &self.pages[slot.index() / PAGE][slot.index() % PAGE] {
             Some(value) => value,
-            None => unreachable!("an empty slot is referred to"),
+            None => unreachable!("a referenced slot must be occupied"),
         }
     }
 }

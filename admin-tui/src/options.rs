@@ -14,24 +14,24 @@ use crate::cli::Watched;
 use crate::output::choose_zone;
 use crate::values::parse_context;
 
-/// Whom to ask, and how to answer. They may stand before the noun or after the verb.
+/// Connection and output options, accepted before or after the subcommand.
 #[derive(Clone, Debug, Args)]
 #[command(next_help_heading = "Common options")]
 pub struct Options {
-    /// Your identity: the file with your certificate and key. Default: the file that
-    /// QUORUMCALL_IDENTITY names, the one of the context, or operator.identity in the current directory.
+    /// Identity file with your certificate and key. Default: QUORUMCALL_IDENTITY, the context's
+    /// identity, or operator.identity in the current directory.
     // No clap default: commands that bootstrap their own cluster must be able to see that none was
     // given.
     #[arg(long, global = true, value_name = "FILE")]
     pub identity: Option<PathBuf>,
-    /// The cluster, by a name that `quorumcall context add` gave. Default: the one that
-    /// QUORUMCALL_CONTEXT names, or the one in use. `--identity` has precedence.
+    /// Cluster to use, by its name from `quorumcall context add`. Default: QUORUMCALL_CONTEXT, or
+    /// the current context. `--identity` takes precedence.
     #[arg(long, global = true, value_name = "NAME", value_parser = parse_context)]
     pub context: Option<String>,
-    /// Address of a node; repeatable. Default: the nodes that the context or the identity names.
+    /// Node address; repeatable. Default: the nodes listed in the context or identity.
     #[arg(long = "endpoint", global = true, value_name = "HOST:PORT", value_parser = parse_endpoint)]
     pub endpoints: Vec<String>,
-    /// How long to wait for an answer: 100ms to 1h.
+    /// Request timeout: 100ms to 1h.
     #[arg(
         long,
         global = true,
@@ -40,11 +40,11 @@ pub struct Options {
         value_parser = parse_timeout
     )]
     pub timeout: Duration,
-    /// How to print the answer.
+    /// Output format.
     #[arg(short, long, global = true, value_enum, default_value_t = Output::Table)]
     pub output: Output,
-    /// Repeats a read until Ctrl-C, every 250ms to 1h; without a duration every 2s. Put it at the
-    /// end of the line, or write `--watch=5s`.
+    /// Repeat a read-only command until Ctrl-C, at an interval of 250ms to 1h (default: 2s). Put it
+    /// last, or use the form `--watch=5s`.
     #[arg(
         long,
         global = true,
@@ -54,27 +54,28 @@ pub struct Options {
         value_parser = parse_pause
     )]
     pub watch: Option<Duration>,
-    /// The language for people: en, uk or ru. Default: that of the locale at a terminal, and English in files and
-    /// pipes.
+    /// Language of human-readable output: en, uk or ru. Default: the locale's language on a
+    /// terminal, English in files and pipes.
     #[arg(long = "lang", global = true, value_name = "CODE", value_parser = parse_language)]
     pub language: Option<Language>,
-    /// The time zone in which you read and write times, such as Europe/Kyiv. Default: the one that TZ names, or that of
-    /// the centre. JSON has UTC, and reports have the days of the centre.
+    /// Time zone for entering and displaying times, such as Europe/Kyiv. Default: TZ, or the
+    /// centre's time zone. JSON always uses UTC, and reports use the centre's reporting days.
     #[arg(long, global = true, value_name = "ZONE", value_parser = parse_zone)]
     pub time_zone: Option<Zone>,
-    /// The elevation under which it is asked; set by the console. Whoever is at a command line needs none.
+    /// Write-access grant to attach to requests; set by the console. The CLI does not need one.
     #[arg(skip)]
     pub elevation: Option<u64>,
-    /// Somebody who came in by SSH, on the machine of a node: who asks, and whom, is settled.
+    /// SSH session on a node's machine, which fixes the caller and the target node.
     #[arg(skip)]
     pub visit: Option<Visit>,
-    /// What the console has seen of a drill, for its report.
+    /// The console's observations of a drill, for the drill report.
     #[arg(skip)]
     pub watched: Option<Watched>,
-    /// Whether the nodes of the cluster are learned in another way than by each command; set by the console.
+    /// Whether node discovery is handled outside individual commands; set by the console.
     #[arg(skip)]
     pub knows_nodes: bool,
-    /// The island to address instead of the cluster; set by the console, or found before the command runs.
+    /// Island to connect to instead of the cluster; set by the console or detected before the
+    /// command runs.
     #[arg(skip)]
     pub island: Option<IslandConnection>,
 }
@@ -126,23 +127,22 @@ impl Options {
     }
 }
 
-/// How a read is done.
+/// Read consistency options.
 #[derive(Clone, Copy, Debug, Args)]
 pub struct ReadArgs {
-    /// Waits until the node has applied everything that is committed by now: a round trip to the
-    /// leader.
+    /// Read the latest committed state, at the cost of a round trip to the leader.
     #[arg(long)]
     pub linearizable: bool,
 }
 
-/// How to print a result.
+/// Output format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Output {
-    /// For people.
+    /// Human-readable text.
     Table,
-    /// For programs; fields are stable.
+    /// Machine-readable JSON with stable fields.
     Json,
-    /// For documents: reports of drills only.
+    /// Markdown (drill reports only).
     Markdown,
 }
 

@@ -18,7 +18,7 @@ use super::bearer::on_behalf_of;
 use super::clock::REQUEST_TOO_OLD;
 use super::{Bearer, Client, ClientError, Committed, Outcome, outcome, reads};
 
-const NOT_ADMIN_COMMAND: &str = "this is no act of administration";
+const NOT_ADMIN_COMMAND: &str = "not an administrative command";
 
 impl Client {
     /// Like [`transfer_leader_as`](Self::transfer_leader_as), with a new request id.
@@ -190,7 +190,7 @@ impl Client {
             Err(ClientError::Unknown { last }) => match self.outcome_of(id).await {
                 Ok(Some(known)) => known,
                 Ok(None) => {
-                    let last = format!("{last}; the cluster does not know its request (yet)");
+                    let last = format!("{last}; the cluster has no record of the request yet");
                     Err(ClientError::Unknown { last })
                 }
                 // A failed lookup says nothing about the command's outcome.

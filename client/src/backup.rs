@@ -98,7 +98,7 @@ impl Client {
                     Ok(Err(status)) => return Err(failed(&status)),
                     Err(_) => {
                         are_all_too_early = false;
-                        last.push_str(&format!("{endpoint}: no answer in time; "));
+                        last.push_str(&format!("{endpoint}: no response before the timeout; "));
                     }
                 }
             }
@@ -129,7 +129,7 @@ impl Backup {
         match timeout(CHUNK_TIMEOUT, self.stream.message()).await {
             Ok(Ok(piece)) => Ok(piece.map(|piece| piece.bytes)),
             Ok(Err(status)) => Err(failed(&status)),
-            Err(_) => Err(broken(format!("{} stopped sending", self.endpoint))),
+            Err(_) => Err(broken(format!("{} stopped sending data", self.endpoint))),
         }
     }
 }

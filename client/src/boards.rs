@@ -54,7 +54,7 @@ impl Boards {
             Ok(Some(response)) => Ok(response),
             Ok(None) => Err(ClientError::Failed {
                 code: Code::Unavailable,
-                message: "the node tells nothing more".to_owned(),
+                message: "the node stopped sending updates".to_owned(),
             }),
             Err(status) => Err(failed(&status)),
         }

@@ -148,9 +148,9 @@ impl Client {
             Some(ahead) => {
                 let side = if ahead > 0 { "behind" } else { "ahead of" };
                 let seconds = ahead.unsigned_abs() / 1_000;
-                format!("the clock of this machine is {seconds} s {side} the cluster's")
+                format!("this machine's clock is {seconds} s {side} the cluster's")
             }
-            None => "compare the clock of this machine with the cluster's".to_owned(),
+            None => "compare this machine's clock with the cluster's".to_owned(),
         };
         ClientError::Refused { code, message: format!("{message}; {said}") }
     }

@@ -95,7 +95,7 @@ impl CommandSink {
                 return Ok(());
             }
             let sent = self.requests.send(api::SubmitRequest { commands }).await;
-            sent.map_err(|_| stream_ended_error("the stream of commands is over".to_owned()))?;
+            sent.map_err(|_| stream_ended_error("the command stream has closed".to_owned()))?;
         }
     }
 }
@@ -112,9 +112,7 @@ impl Outcomes {
                 let outcomes = response.outcomes.into_iter();
                 Ok(outcomes.map(|o| (o.tag, o.answer.unwrap_or_default())).collect())
             }
-            Ok(None) => {
-                Err(stream_ended_error("the node has ended the stream of commands".to_owned()))
-            }
+            Ok(None) => Err(stream_ended_error("the node closed the command stream".to_owned())),
             Err(status) if is_elsewhere(&status) => Err(stream_ended_error(words(&status))),
             Err(status) => Err(failed(&status)),
         }
@@ -137,7 +135,7 @@ async fn submit(channel: Channel, submission: Bytes) -> Result<Response<api::Ans
     commands.send([(1, submission)]).await.map_err(failed)?;
     let outcomes = commands.next().await.map_err(failed)?;
     let answer = outcomes.into_iter().next().map(|(_, answer)| answer);
-    answer.map(Response::new).ok_or_else(|| Status::unavailable("no outcome"))
+    answer.map(Response::new).ok_or_else(|| Status::unavailable("no result was received"))
 }
 
 fn stream_ended_error(last: String) -> ClientError {

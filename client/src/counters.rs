@@ -11,12 +11,12 @@ use proto::stored::v1 as stored;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-/// A ratio with four decimals. None: there is no data.
+/// Rounds a ratio to four decimal places. Returns `None` if there is no data.
 pub fn share(ratio: Ratio) -> Option<f64> {
     ratio.scaled(10_000).map(|scaled| scaled as f64 / 10_000.0)
 }
 
-/// The four usual service levels, with four decimals. null: there is no data.
+/// The four standard service level variants, to four decimal places; null if there is no data.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 #[schemars(inline)]
 struct ServiceLevel {
@@ -30,7 +30,7 @@ struct ServiceLevel {
     answered: Option<f64>,
 }
 
-/// Declares the counters of a message: fields for programs, and the sums for ratios.
+/// Declares a message's counters: the machine-readable fields and the sums used for ratios.
 macro_rules! counters {
     ($(#[$doc:meta])* $name:ident from $stored:ident, $sums:ident {
         $($(#[$about:meta])* $field:ident: $type:ty,)+
@@ -54,66 +54,69 @@ macro_rules! counters {
 }
 
 counters! {
-    /// Counters of queues and sites.
+    /// Queue and site counters.
     QueueFields from QueueCounters, QueueSums {
-        /// Contacts whose waiting ended.
+        /// Contacts offered, counted when their wait ends.
         offered: u32,
-        /// Of them answered.
+        /// Contacts answered.
         answered: u32,
-        /// Answered within the target of the queue.
+        /// Contacts answered within the queue's service level threshold.
         answered_in_target: u32,
-        /// Left before they were answered.
+        /// Contacts abandoned before being answered.
         abandoned: u32,
-        /// Of them within the target.
+        /// Contacts abandoned within the service level threshold.
         abandoned_in_target: u32,
-        /// Of them so early that they count as misdialled.
+        /// Short abandons: contacts abandoned so early that they count as misdialled.
         short_abandons: u32,
-        /// Went to another queue, or became a callback.
+        /// Contacts that overflowed to another queue or to a callback.
         overflowed: u32,
-        /// Turned away.
+        /// Contacts rejected.
         rejected: u32,
-        /// Became a callback.
+        /// Contacts converted to callbacks.
         callbacks: u32,
-        /// Given up.
+        /// Contacts dropped because their ingress was lost, or because they were removed or
+        /// withdrawn.
         lost: u32,
-        /// Passed on by an agent.
+        /// Contacts transferred by an agent.
         transferred: u32,
-        /// Offers that an agent declined.
+        /// Offers declined by an agent.
         declined: u32,
-        /// Offers that rang in vain.
+        /// Offers missed by an agent (ring on no answer).
         rona: u32,
-        /// Contacts whose handling ended.
+        /// Contacts handled to completion.
         handled: u32,
-        /// Sum of the waits of the answered.
+        /// Total wait time of answered contacts.
         wait_ms: u64,
-        /// The longest wait.
+        /// Longest wait time.
         wait_max_ms: u64,
-        /// Sum of conversation without hold.
+        /// Total talk time, excluding hold.
         talk_ms: u64,
-        /// Sum of hold.
+        /// Total hold time.
         hold_ms: u64,
-        /// Sum of wrap-up.
+        /// Total wrap-up time.
         wrap_up_ms: u64,
-        /// Of the rejected and overflowed those for whom the queue was closed. They do not count in service levels.
+        /// Contacts rejected or overflowed because the queue was closed. Excluded from service
+        /// levels.
         closed: u32,
     }
 }
 
 counters! {
-    /// Counters of agents.
+    /// Agent counters.
     AgentFields from AgentCounters, AgentSums {
         answered: u32, handled: u32, transferred: u32, declined: u32, rona: u32, talk_ms: u64,
         hold_ms: u64, wrap_up_ms: u64, handling_ms: u64, available_ms: u64, at_work_ms: u64,
     }
 }
 
-/// Counters of contacts, with their ratios.
+/// Contact counters and derived ratios.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 #[schemars(rename = "Counters")]
 pub struct QueueCounters {
     #[serde(flatten)]
     fields: QueueFields,
-    /// Waits of the answered: up to 5, 10, 15, 20, 30, 45, 60, 120, 300, 600, 1,800 s, and longer.
+    /// Histogram of answered contacts' wait times: up to 5, 10, 15, 20, 30, 45, 60, 120, 300, 600,
+    /// 1,800 s, and longer.
     wait_histogram: [u32; WAIT_BUCKETS],
     service_level: ServiceLevel,
     /// Average speed of answer.
@@ -127,12 +130,12 @@ pub struct QueueCounters {
 }
 
 impl QueueCounters {
-    /// The sums for ratios.
+    /// Returns the sums from which ratios are computed.
     pub fn sums(&self) -> &QueueSums {
         &self.sums
     }
 
-    /// None: all counts are 0.
+    /// Converts stored counters; `None` yields all zeros.
     pub fn of(stored: Option<stored::QueueCounters>) -> Self {
         let stored = stored.unwrap_or_default();
         let fields = QueueFields::of(&stored);
@@ -158,21 +161,21 @@ impl QueueCounters {
     }
 }
 
-/// Calls that agents made to customers, which are not in `contacts`.
+/// Outbound calls made by agents. Not included in `contacts`.
 #[derive(Clone, Copy, Debug, Default, Serialize, JsonSchema)]
 pub struct OutgoingCounters {
-    /// Calls.
+    /// Number of calls made.
     pub calls: u32,
-    /// Of them those that the customer answered.
+    /// Number of calls that the customer answered.
     pub reached: u32,
-    /// Conversation, hold and wrap-up, until the customer was passed on.
+    /// Total talk, hold and wrap-up time, up to any transfer.
     pub handling_ms: u64,
-    /// Of it conversation without hold.
+    /// Total talk time, excluding hold.
     pub talk_ms: u64,
 }
 
 impl OutgoingCounters {
-    /// None: all counts are 0.
+    /// Converts stored counters; `None` yields all zeros.
     pub fn of(stored: Option<stored::OutgoingCounters>) -> Self {
         let stored::OutgoingCounters { calls, reached, handling_ms, talk_ms } =
             stored.unwrap_or_default();
@@ -180,18 +183,20 @@ impl OutgoingCounters {
     }
 }
 
-/// Customers who came again to a queue. A customer is the attribute `customer`, or else the number or address.
+/// Repeat contacts in a queue. Customers are identified by the `customer` attribute, or else by
+/// number or address.
 #[derive(Clone, Copy, Debug, Serialize, JsonSchema)]
 pub struct RepeatCounters {
-    /// Contacts of customers whom an agent had answered there within the days before.
+    /// Contacts from customers who were already answered in this queue within the repeat window.
     repeats: u32,
-    /// Answered contacts of customers who were not answered there within the days before, and whose days after it are over.
+    /// Answered contacts with no answered contact in the preceding repeat window, and whose own
+    /// window has closed.
     first_contacts: u32,
-    /// Of them those after which the customer did not come again within the days.
+    /// First contacts with no repeat within the window.
     resolved: u32,
-    /// First contacts whose days are not over.
+    /// First contacts whose repeat window is still open.
     undecided: u32,
-    /// Answered contacts of customers whom nothing tells from others.
+    /// Answered contacts whose customer could not be identified.
     unknown: u32,
     /// Resolved / first contacts.
     first_contact_resolution: Option<f64>,
@@ -200,12 +205,12 @@ pub struct RepeatCounters {
 }
 
 impl RepeatCounters {
-    /// The sums for ratios.
+    /// Returns the sums from which ratios are computed.
     pub fn sums(&self) -> &RepeatSums {
         &self.sums
     }
 
-    /// None: all counts are 0.
+    /// Converts stored counters; `None` yields all zeros.
     pub fn of(stored: Option<api::RepeatCounters>) -> Self {
         let api::RepeatCounters { repeats, first_contacts, resolved, undecided, unknown } =
             stored.unwrap_or_default();
@@ -222,7 +227,7 @@ impl RepeatCounters {
     }
 }
 
-/// Counters of an agent, with their ratio.
+/// Agent counters and the derived ratio.
 #[derive(Clone, Debug, Serialize)]
 pub struct AgentCounters {
     #[serde(flatten)]
@@ -233,12 +238,12 @@ pub struct AgentCounters {
 }
 
 impl AgentCounters {
-    /// The sums for ratios.
+    /// Returns the sums from which ratios are computed.
     pub fn sums(&self) -> &AgentSums {
         &self.sums
     }
 
-    /// None: all counts are 0.
+    /// Converts stored counters; `None` yields all zeros.
     pub fn of(stored: Option<stored::AgentCounters>) -> Self {
         let fields = AgentFields::of(&stored.unwrap_or_default());
         let sums = fields.sums();
@@ -246,13 +251,13 @@ impl AgentCounters {
     }
 }
 
-/// The share of contacts that a queue is to answer within a time.
+/// A service level target: the percentage of contacts to answer within a threshold.
 #[derive(Clone, Copy, Debug, Serialize, JsonSchema)]
 #[schemars(inline)]
 pub struct Target {
-    /// The share of contacts to answer in time, in percent.
+    /// Percentage of contacts to answer within the threshold.
     pub percent: u32,
-    /// The time in which to answer them.
+    /// Service level threshold, in ms.
     pub within_ms: u64,
 }
 
@@ -262,69 +267,70 @@ impl From<stored::ServiceTarget> for Target {
     }
 }
 
-/// Agents by state.
+/// Number of agents in each state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct AgentCounts {
-    /// Ready, with nothing to do: they can be offered contacts.
+    /// Agents who are ready and idle, and can be offered contacts.
     pub free: u32,
-    /// With at least one contact.
+    /// Agents handling at least one contact.
     pub busy: u32,
-    /// Logged in, not ready and without contacts.
+    /// Agents who are logged in but not ready, and have no contacts.
     pub not_ready: u32,
-    /// Session lost.
+    /// Agents whose session was lost.
     pub unreachable: u32,
     /// Not logged in.
     pub offline: u32,
-    /// Ready, with nothing to do, in a city that gets no offers: it is drained, lost or returning.
+    /// Agents who are ready and idle at a site that receives no offers (drained, lost or
+    /// returning).
     pub out_of_service: u32,
 }
 
 impl AgentCounts {
-    /// None: all counts are 0.
+    /// Converts stored counters; `None` yields all zeros.
     pub fn of(stored: Option<api::AgentCounts>) -> Self {
         let api::AgentCounts { free, busy, not_ready, unreachable, offline, out_of_service } =
             stored.unwrap_or_default();
         Self { free, busy, not_ready, unreachable, offline, out_of_service }
     }
 
-    /// Agents with a session.
+    /// Returns the number of agents with a session.
     pub fn logged_in(&self) -> u64 {
         [self.free, self.busy, self.not_ready, self.out_of_service].map(u64::from).iter().sum()
     }
 }
 
-/// The numbers of one queue, agent or city in one interval.
+/// Statistics for one queue, agent or site in one interval.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct ReportRow {
-    /// Start of the interval, in ms since 1970 in UTC.
+    /// Start of the interval, in ms since the Unix epoch.
     pub from_ms: u64,
-    /// The queue, agent or city.
+    /// Id of the queue, agent or site.
     pub id: String,
-    /// What happened to contacts.
+    /// Contact counters.
     pub contacts: QueueCounters,
-    /// Of agents: time ready.
+    /// Time that agents spent ready.
     pub ready_ms: u64,
-    /// Of agents: time not ready, by reason.
+    /// Time that agents spent not ready, by reason.
     pub not_ready_ms: BTreeMap<String, u64>,
-    /// Of agents: time in which their session was lost.
+    /// Time that agents spent unreachable after losing their session.
     pub unreachable_ms: u64,
-    /// Of agents: time with at least one contact.
+    /// Time that agents spent handling at least one contact.
     pub handling_ms: u64,
-    /// Of agents: time ready without a contact.
+    /// Time that agents spent available (ready, with no contact).
     pub available_ms: u64,
     /// Handling / (handling + available).
     pub occupancy: Option<f64>,
-    /// null: `repeat_days` was not asked for.
+    /// Repeat contact counters; null unless `repeat_days` was requested.
     pub repeats: Option<RepeatCounters>,
-    /// Calls that agents made to customers.
+    /// Outbound calls made by agents.
     pub outgoing: OutgoingCounters,
-    /// The same of the time before, with the `from_ms` of this row. null: nothing happened then, or `compare_days` was not
-    /// asked for.
+    /// The same statistics for the comparison period, with this row's `from_ms`; null if that
+    /// period had no activity or `compare_days` was not requested.
     pub earlier: Option<Box<ReportRow>>,
 }
 
 impl ReportRow {
-    /// `has_repeats`: whether it tells who came again.
+    /// Converts a report row. `has_repeats` specifies whether it includes repeat contact counters.
     pub fn of(stored: api::ReportRow, has_repeats: bool) -> Self {
         let api::ReportRow {
             from_ms,
@@ -358,7 +364,7 @@ impl ReportRow {
         row
     }
 
-    /// What the occupancy of an agent is made of.
+    /// Returns the times from which an agent's occupancy is computed.
     pub fn time(&self) -> AgentTime {
         AgentTime { handling: Millis(self.handling_ms), available: Millis(self.available_ms) }
     }

@@ -209,7 +209,7 @@ impl Desktop {
     pub fn go_over(&mut self, endpoints: Vec<Endpoint>) {
         self.opening = None;
         if let Some(session) = self.session.take() {
-            self.outbox.lost(session.id, "the desktop went over to other nodes");
+            self.outbox.lost(session.id, "the desktop switched to other nodes");
         }
         self.endpoints = endpoints.into_iter().map(EndpointState::new).collect();
         self.placement.invalidate();
@@ -235,7 +235,7 @@ impl Desktop {
                 return DesktopNews::Answered { tag, request, result };
             }
             if self.silent_at().is_some_and(|at| at <= now) {
-                self.drop_broken_session("the node does not answer".to_owned());
+                self.drop_broken_session("the node is not responding".to_owned());
                 continue;
             }
             let may_open = self.open_session(now).or_else(|| self.follow_placement_advice(now));
@@ -331,22 +331,23 @@ impl Desktop {
                 DesktopClient::new(channel).max_decoding_message_size(answer_bytes_max());
             // The response headers arrive immediately, even if the login is queued.
             let events = timeout(says_within, client.session(sent)).await;
-            let events = events.map_err(|_| "it says nothing")?.map_err(|status| words(&status))?;
+            let events =
+                events.map_err(|_| "the node did not respond")?.map_err(|status| words(&status))?;
             let mut events = events.into_inner();
             let first = events.message().await.map_err(|status| words(&status))?;
-            let first = first.ok_or("it closed the session at once")?;
+            let first = first.ok_or("the node closed the session immediately")?;
             match first.event {
                 Some(Event::Opened(all)) => {
                     Ok(OpenedSession { requests, events, index: first.index, all })
                 }
                 Some(Event::Ended(Ended { why, .. })) => {
-                    Err(format!("the session was over at once: {}", decode_why(why).as_str_name()))
+                    Err(format!("the session ended immediately: {}", decode_why(why).as_str_name()))
                 }
-                _ => Err("its first word was something else".to_owned()),
+                _ => Err("unexpected first message from the node".to_owned()),
             }
         };
         let begun = timeout(OPEN_TIMEOUT, begun)
-            .map(|begun| begun.unwrap_or_else(|_| Err("it took too long".to_owned())));
+            .map(|begun| begun.unwrap_or_else(|_| Err("timed out".to_owned())));
         self.opening = Some(OpeningSession {
             endpoint,
             since: Instant::now(),
@@ -366,7 +367,7 @@ impl Desktop {
                 let id = StreamId(self.sessions_had);
                 let session = Session { id, endpoint, opened_at: Instant::now(), requests, events };
                 if let Some(before) = self.session.replace(session) {
-                    self.outbox.lost(before.id, "another session took over");
+                    self.outbox.lost(before.id, "replaced by another session");
                 }
                 self.is_over = false;
                 self.news.push_back(DesktopNews::Opened { index, endpoint, all });
@@ -394,17 +395,17 @@ impl Desktop {
     fn ended(&mut self, why: Why, by: Option<String>) {
         match why {
             Why::Unspecified | Why::Lost | Why::NodeEnding => {
-                self.drop_broken_session(format!("the session is over: {}", why.as_str_name()));
+                self.drop_broken_session(format!("the session has ended: {}", why.as_str_name()));
             }
             // Taken over by our own session that is being opened.
             Why::TakenOver if self.opening.is_some() => {
                 if let Some(session) = self.session.take() {
-                    self.outbox.lost(session.id, "another session took over");
+                    self.outbox.lost(session.id, "replaced by another session");
                 }
             }
             Why::LoggedOut | Why::TakenOver | Why::Forced => {
                 if let Some(session) = self.session.take() {
-                    self.outbox.lost(session.id, "the session is over");
+                    self.outbox.lost(session.id, "the session has ended");
                 }
                 self.is_over = true;
                 self.news.push_back(DesktopNews::Over { why, by });

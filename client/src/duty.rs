@@ -23,7 +23,9 @@ impl Client {
         match reply_to_stored(&committed.reply).reply {
             Some(Reply::Elevated(elevation)) => Ok(elevation),
             _ => {
-                let message = "carried out, with a reply that has no elevation".to_owned();
+                let message =
+                    "the command was applied, but the reply contains no write access grant"
+                        .to_owned();
                 Err(ClientError::Failed { code: Code::Internal, message })
             }
         }

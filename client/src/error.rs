@@ -11,22 +11,22 @@ use super::ssh_login::SessionEnded;
 #[derive(Debug, thiserror::Error)]
 pub enum ClientError {
     /// Neither the caller nor the identity specifies an endpoint.
-    #[error("no node is named: neither by --endpoint nor in the identity")]
+    #[error("no node address was given by --endpoint or in the identity file")]
     NoEndpoint,
     /// An endpoint is not of the form `host:port`.
-    #[error("{endpoint:?} is no HOST:PORT")]
+    #[error("{endpoint:?} is not a valid HOST:PORT address")]
     BadEndpoint {
         /// The endpoint as given.
         endpoint: String,
     },
     /// The identity cannot be used for TLS.
-    #[error("the identity cannot be used: {why}")]
+    #[error("cannot use the identity: {why}")]
     BadIdentity {
         /// The reason.
         why: String,
     },
     /// No node answered in time.
-    #[error("no node answered within {within:?}: {last}")]
+    #[error("no node responded within {within:?}: {last}")]
     Unavailable {
         /// The timeout.
         within: Duration,
@@ -40,7 +40,7 @@ pub enum ClientError {
         last: String,
     },
     /// The outcome is unknown: the command may have been applied, or may still be.
-    #[error("the outcome is not known: {last}")]
+    #[error("the outcome is unknown: {last}")]
     Unknown {
         /// The last responses or errors.
         last: String,

@@ -18,7 +18,7 @@ fn new_history_client(channel: Channel) -> HistoryClient<Channel> {
 fn elsewhere(status: Status) -> Status {
     match status.code() {
         Code::Unimplemented => {
-            Status::unavailable("its program keeps no history yet: upgrade the node")
+            Status::unavailable("this node's version does not support history: upgrade the node")
         }
         _ => status,
     }

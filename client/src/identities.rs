@@ -122,6 +122,6 @@ impl Client {
 }
 
 fn no_certificate() -> ClientError {
-    let message = "the node answered without a certificate".into();
+    let message = "the node's response contains no certificate".into();
     ClientError::Failed { code: Code::Internal, message }
 }

@@ -62,7 +62,7 @@ pub enum IdentityError {
         error: io::Error,
     },
     /// The file is readable by other users.
-    #[error("others than its owner may read it (mode {mode:o})")]
+    #[error("the file is readable by other users (mode {mode:o})")]
     Exposed {
         /// The file's permissions.
         mode: u32,
@@ -90,21 +90,21 @@ impl Identity {
 
     pub(super) fn parse(text: &str) -> Result<Self, IdentityError> {
         // Discard the parser's error, which may quote the key.
-        let parts = pem::parse_many(text).map_err(|_| malformed("it is no PEM"))?;
+        let parts = pem::parse_many(text).map_err(|_| malformed("the file is not valid PEM"))?;
         let [certificate, authority, key] = &parts[..] else {
-            return Err(malformed("it must have two certificates and a private key"));
+            return Err(malformed("the file must contain two certificates and a private key"));
         };
         let tags = [certificate.tag(), authority.tag(), key.tag()];
         if tags != ["CERTIFICATE", "CERTIFICATE", "PRIVATE KEY"] {
             return Err(malformed(
-                "it must have two certificates and a private key, in this order",
+                "the file must contain two certificates and a private key, in that order",
             ));
         }
         let credential =
             Credential::new(certificate.contents(), key.contents(), authority.contents());
         let ((cluster, principal, serial), credential) = holder(certificate.contents())
             .zip(credential)
-            .ok_or_else(|| malformed("its certificate cannot be read, or names nobody"))?;
+            .ok_or_else(|| malformed("the certificate is unreadable or has no subject name"))?;
         let endpoints = text.lines().filter_map(|line| line.strip_prefix("endpoint: "));
         let encode = |part: &Pem| {
             pem::encode_config(part, EncodeConfig::new().set_line_ending(LineEnding::LF))

@@ -58,7 +58,10 @@ pub fn event_age_ms(happened: Instant) -> Option<u64> {
 
 /// An event from an `Ingress`.
 #[derive(Debug)]
-#[expect(clippy::large_enum_variant, reason = "most news are events, which have their full size")]
+#[expect(
+    clippy::large_enum_variant,
+    reason = "most updates are events, which are the large variant"
+)]
 pub enum IngressNews {
     /// A stream was opened.
     Attached {
@@ -212,7 +215,7 @@ impl Ingress {
     /// unanswered commands.
     pub fn go_over(&mut self, endpoints: Vec<Endpoint>) {
         for stream in std::mem::take(&mut self.streams) {
-            self.outbox.lost(stream.id, "the front end went over to other nodes");
+            self.outbox.lost(stream.id, "the ingress switched to other nodes");
         }
         self.opening.clear();
         self.placement.invalidate();
@@ -252,7 +255,7 @@ impl Ingress {
             }
             let silent_at = self.command_stream_deadline();
             if silent_at.is_some_and(|at| at <= now) {
-                self.close(0, "the node does not answer".to_owned());
+                self.close(0, "the node is not responding".to_owned());
                 continue;
             }
             let may_open = self.open_streams(now);
@@ -343,7 +346,7 @@ impl Ingress {
         let address = self.endpoints[endpoint].node.address.clone();
         let opened = opened.and_then(|opened| match self.accept_stream_epoch(opened.first.epoch) {
             true => Ok(opened),
-            false => Err("it belongs to another life of the cluster".to_owned()),
+            false => Err("the stream belongs to a different cluster epoch".to_owned()),
         });
         let opened = match opened {
             Ok(opened) => opened,
@@ -526,9 +529,9 @@ impl Ingress {
             }
             Some(Event::Happened(event)) => self.happened(at, index, event),
             Some(Event::Compacted(_)) => {
-                self.close(at, "the node does not know what happened meanwhile".to_owned());
+                self.close(at, "the node no longer has the events needed to resume".to_owned());
             }
-            Some(Event::Attached(_)) => self.close(at, "it was attached twice".to_owned()),
+            Some(Event::Attached(_)) => self.close(at, "the stream was attached twice".to_owned()),
             // Ignore events from a newer API version.
             None => {}
         }

@@ -27,8 +27,8 @@ use super::Identity;
 const NODES_MAX: usize = 20;
 /// Maximum file size: enough for `NODES_MAX` addresses of 260 bytes, with headroom.
 const FILE_BYTES_MAX: u64 = 16 << 10;
-const HEAD: &str = "# The nodes of the cluster, for when those in the identity do not answer. `quorumcall` renews \
-                    this file, and can do without it.\n";
+const HEAD: &str = "# Cluster nodes to try when those in the identity file are unreachable. `quorumcall` \
+     updates this file; it is safe to delete.\n";
 
 /// Returns the path of the cache file for an identity.
 fn node_cache_path(identity: &Path) -> PathBuf {

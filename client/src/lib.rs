@@ -394,7 +394,7 @@ impl Client {
 }
 
 /// The message recorded for a node that does not respond.
-const NO_ANSWER: &str = "no answer in time";
+const NO_ANSWER: &str = "no response before the timeout";
 
 /// The last response of each node, kept separately so that a dead node does not mask another node's
 /// error.
@@ -411,7 +411,7 @@ impl Heard {
 
     fn words(&self) -> String {
         if self.0.is_empty() {
-            return "none was reached".to_owned();
+            return "no node could be reached".to_owned();
         }
         let said = self.0.iter().map(|(endpoint, words)| format!("{endpoint}: {words}"));
         said.collect::<Vec<_>>().join("; ")

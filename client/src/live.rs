@@ -16,26 +16,27 @@ use serde::Serialize;
 use crate::counters::{AgentCounts, QueueCounters, share};
 use crate::labels::site_state;
 
-/// A queue as it is now.
+/// Current state of a queue.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct Queue {
-    /// What people see.
+    /// Display name.
     pub name: String,
-    /// Whether it takes contacts now.
+    /// Whether the queue currently accepts contacts.
     pub open: bool,
-    /// Contacts that wait.
+    /// Number of waiting contacts.
     pub waiting: u32,
-    /// Contacts whose front end is gone. They keep their places.
+    /// Number of contacts whose ingress is disconnected. They keep their queue positions.
     pub stranded: u32,
-    /// Customers on the line, in a chat or due for a callback whom nobody on duty can take now or within a minute.
+    /// Number of waiting calls, chats and due callbacks that no agent on duty can take now or
+    /// within a minute.
     pub unserved: u32,
-    /// Contacts that ring at an agent or are being connected.
+    /// Number of contacts that are ringing at an agent or being connected.
     pub offered: u32,
-    /// How well it does now, as the console has it. null: it was never looked at.
+    /// Current service level, as shown in the console; null if it has not been evaluated yet.
     pub judged_by: Option<LevelNow>,
-    /// Agents who serve it.
+    /// Agents who serve the queue, by state.
     pub agents: AgentCounts,
-    /// One more with each change of the queue.
+    /// Revision number, incremented on every change to the queue.
     pub revision: u64,
 }
 
@@ -55,13 +56,13 @@ impl From<&api::QueueStatus> for Queue {
     }
 }
 
-/// The service level by which a queue is judged.
+/// Current service level of a queue.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct LevelNow {
-    /// Answered within the target / offered, in the quarter of an hour that runs, and at its beginning also in the one before.
-    /// null: nobody's waiting ended.
+    /// Answered within target / offered in the current 15-minute interval, including the previous
+    /// interval early in the current one; null if no contacts were counted.
     pub service_level: Option<f64>,
-    /// The beginning of the time that it is about, in ms since 1970.
+    /// Start of the measured period, in ms since the Unix epoch.
     pub from_ms: u64,
 }
 
@@ -77,16 +78,16 @@ impl LevelNow {
     }
 }
 
-/// An agent, and what the agent does now.
+/// An agent and the agent's current activity.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct Agent {
-    /// What people see.
+    /// Display name.
     pub name: String,
-    /// The city that the agent belongs to.
+    /// The agent's home site.
     pub home_site: String,
-    /// Where the agent works now. null: nowhere.
+    /// Site where the agent is currently working; null if none.
     pub site: Option<String>,
-    /// The teams that the agent belongs to.
+    /// The agent's teams.
     pub teams: Vec<String>,
 }
 
@@ -102,17 +103,17 @@ impl From<&api::AgentStatus> for Agent {
     }
 }
 
-/// A city as it is now.
+/// Current state of a site.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct Site {
-    /// What people see.
+    /// Display name.
     pub name: String,
-    /// Whether it is in service.
+    /// Service state of the site.
     #[schemars(extend(
         "enum" = ["active", "suspect", "lost", "returning", "draining", "drained", "unknown"]
     ))]
     pub state: &'static str,
-    /// Contacts that wait with their media there.
+    /// Number of waiting contacts whose media is at this site.
     pub waiting: u32,
 }
 
@@ -126,14 +127,14 @@ impl From<&api::SiteStatus> for Site {
     }
 }
 
-/// A contact that is not over.
+/// An active contact.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct Contact {
-    /// The queue that it is in.
+    /// The contact's current queue.
     pub queue: String,
-    /// 0 to 9.
+    /// Priority, from 0 to 9.
     pub priority: u32,
-    /// The city in which its media is.
+    /// Site that carries the contact's media.
     pub site: String,
 }
 
@@ -147,16 +148,17 @@ impl From<&api::ContactStatus> for Contact {
     }
 }
 
-/// A webhook, and how far its events have come.
+/// A webhook and its delivery status.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct Webhook {
-    /// One more with each change.
+    /// Revision number, incremented on every change.
     pub revision: u64,
-    /// Events that were read for it, and that it has not taken yet.
+    /// Number of events read but not yet delivered.
     pub waiting: u32,
-    /// Why it did not take the last event. null: it did.
+    /// Reason why the last delivery failed; null if it succeeded.
     pub failure: Option<String>,
-    /// Whether it answered 410: it gets nothing more until it is changed.
+    /// Whether the receiver returned HTTP 410, which suspends delivery until the webhook is
+    /// updated.
     pub gone: bool,
 }
 
@@ -168,24 +170,25 @@ impl From<&stored::Webhook> for Webhook {
     }
 }
 
-/// Something that is wrong.
+/// An alarm.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct Alarm {
-    /// Its kind and what it is about: `site-lost:lviv`.
+    /// Alarm type and subject, such as `site-lost:lviv`.
     pub id: String,
-    /// What is wrong, in English.
+    /// Description of the problem, in English.
     pub text: String,
-    /// Whether it needs somebody now.
+    /// Whether the alarm needs immediate attention.
     pub critical: bool,
-    /// Its beginning, in ms since 1970.
+    /// Time when the alarm was raised, in ms since the Unix epoch.
     pub since_ms: u64,
-    /// Who has it: the last one who acknowledged it. null: nobody.
+    /// User who last acknowledged the alarm; null if unacknowledged.
     pub acknowledged_by: Option<String>,
-    /// Since when. null: nobody has it, or since before the cluster knew that.
+    /// Time of the acknowledgement; null if unacknowledged, or acknowledged before the cluster
+    /// recorded such times.
     pub acknowledged_since_ms: Option<u64>,
-    /// What the next shift should know.
+    /// Handover note for the next shift.
     pub note: Option<String>,
-    /// Until when it is hidden. null: it is to be seen.
+    /// Time until which the alarm is shelved; null if it is not shelved.
     pub shelved_until_ms: Option<u64>,
 }
 

@@ -36,7 +36,7 @@ use super::{Identity, IdentityError, new_request};
 #[derive(Debug, thiserror::Error)]
 pub enum NewKeyError {
     /// A file cannot be written.
-    #[error("{} cannot be written: {error}", path.display())]
+    #[error("cannot write {}: {error}", path.display())]
     File {
         /// The file.
         path: PathBuf,
@@ -44,13 +44,13 @@ pub enum NewKeyError {
         error: io::Error,
     },
     /// The file exists already.
-    #[error("{} is there already", path.display())]
+    #[error("{} already exists", path.display())]
     Exists {
         /// The file.
         path: PathBuf,
     },
     /// A request for another certificate is pending.
-    #[error("{} is of another certificate that was asked for and not got", path.display())]
+    #[error("{} belongs to a different, unfinished certificate request", path.display())]
     OtherPending {
         /// The pending key file.
         path: PathBuf,
@@ -62,7 +62,7 @@ pub enum NewKeyError {
         what: String,
     },
     /// The received certificate does not match the request.
-    #[error("the certificate that came {what}")]
+    #[error("the received certificate {what}")]
     BadAnswer {
         /// Description of the mismatch.
         what: &'static str,
@@ -186,21 +186,21 @@ impl NewKey {
     ) -> Result<Identity, NewKeyError> {
         let bad = |what| NewKeyError::BadAnswer { what };
         let certificate = CertificateDer::from(issued.certificate.to_vec());
-        let parsed = EndEntityCert::try_from(&certificate).map_err(|_| bad("cannot be read"))?;
+        let parsed = EndEntityCert::try_from(&certificate).map_err(|_| bad("cannot be parsed"))?;
         if parsed.subject_public_key_info().as_ref() != self.pair.subject_public_key_info() {
-            return Err(bad("is of another key"));
+            return Err(bad("was issued for a different key"));
         }
         if *issued.authority != *of.authority_der() {
-            return Err(bad("is of another authority than your own"));
+            return Err(bad("was issued by a different CA than your own certificate"));
         }
         let mut text: String =
             endpoints.iter().map(|endpoint| format!("endpoint: {endpoint}\n")).collect();
         text += &encode("CERTIFICATE", &issued.certificate);
         text += &encode("CERTIFICATE", &issued.authority);
         text += &self.key_text();
-        let identity = Identity::parse(&text).map_err(|_| bad("names nobody"))?;
+        let identity = Identity::parse(&text).map_err(|_| bad("has no subject name"))?;
         if identity.cluster != of.cluster || identity.principal != self.principal {
-            return Err(bad("names somebody else"));
+            return Err(bad("was issued to a different principal"));
         }
         write_private(&self.out, &text, self.is_streamed || self.replace || self.is_written())?;
         Ok(identity)
@@ -243,8 +243,13 @@ impl NewKey {
 
     fn to_text(&self) -> String {
         format!(
-            "A certificate is being asked for with this key. The same command goes on with it.\n\
-             principal: {}\ndays: {}\nrequest: {}\nissued: {}\n{}",
+            "This key belongs to a pending certificate request. Run the same command again to \
+             resume it.\n\
+             principal: {}\n\
+             days: {}\n\
+             request: {}\n\
+             issued: {}\n\
+             {}",
             self.principal,
             self.days,
             HEXLOWER.encode(&self.request.id),

@@ -90,7 +90,7 @@ impl<R: Clone> Outbox<R> {
         let tag = self.next_tag;
         self.next_tag += 1;
         let until = Instant::now() + self.patience;
-        let last = "no stream to any node is open".to_owned();
+        let last = "no stream to a node is open".to_owned();
         self.pending
             .insert(tag, PendingCommand { request, until, sent: None, may_be_done: false, last });
         self.waiting.push_back(tag);
@@ -195,7 +195,7 @@ impl<R: Clone> Outbox<R> {
     /// from a partitioned node. Another node may still reach the quorum.
     pub fn is_barren(&self, stream: StreamId, now: Instant) -> Option<String> {
         let (_, since) = self.barren.filter(|(barren, _)| *barren == stream)?;
-        let words = || format!("nothing has had an outcome for {} s", NO_OUTCOME_TIMEOUT.as_secs());
+        let words = || format!("no command has completed for {} s", NO_OUTCOME_TIMEOUT.as_secs());
         (now >= since + NO_OUTCOME_TIMEOUT).then(words)
     }
 

@@ -38,7 +38,7 @@ pub(super) fn outcome(answer: api::Answer) -> Outcome {
             let reply = reply_from_stored(done.reply.unwrap_or_default());
             let reply = reply.map_err(|why| ClientError::Failed {
                 code: Code::Internal,
-                message: format!("carried out, with a reply that {why}"),
+                message: format!("the command was applied, but its reply is unreadable: {why}"),
             });
             Outcome::Known(reply.map(|reply| Committed { index: done.index, reply }))
         }
@@ -58,7 +58,7 @@ pub(super) fn outcome(answer: api::Answer) -> Outcome {
         Some(Answer::Unknown(unknown)) => Outcome::Open { may_be_done: true, why: unknown.message },
         None => Outcome::Open {
             may_be_done: true,
-            why: "an answer this program does not know".to_owned(),
+            why: "the response is not recognised by this client version".to_owned(),
         },
     }
 }

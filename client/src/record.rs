@@ -8,7 +8,8 @@ use stored::moment::{Offered, Overflowed, Shortened, What};
 
 use crate::labels::{all, word};
 
-/// The kind of a contact. `callback`: the customer is called back. `outgoing`: an agent called the customer.
+/// Channel of a contact. `callback` is a call back to the customer; `outgoing` is an outbound call
+/// made by an agent.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(inline, extend("enum" = channels()))]
 pub struct Channel(pub String);
@@ -19,7 +20,7 @@ impl From<stored::Channel> for Channel {
     }
 }
 
-/// How a contact ended.
+/// Final outcome of a contact.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(inline, extend("enum" = outcomes()))]
 pub struct Outcome(pub String);
@@ -38,50 +39,50 @@ fn outcomes() -> Vec<Outcome> {
     all::<stored::Outcome>().map(Into::into).collect()
 }
 
-/// What reports tell of a closed contact.
+/// Report record of a closed contact.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct ClosedContact {
-    /// Its kind at the end.
+    /// Channel at the time the contact was closed.
     pub channel: Channel,
-    /// 0 to 9: higher ones are answered earlier.
+    /// Priority, from 0 to 9; higher priorities are answered first.
     pub priority: u32,
-    /// Who put it in.
+    /// Ingress that enqueued the contact.
     pub ingress: String,
-    /// Where its media was.
+    /// Site that carried the contact's media.
     pub site: String,
-    /// The queue it was in last.
+    /// The contact's last queue.
     pub queue: String,
-    /// The agent it was with last.
+    /// Last agent who handled the contact.
     pub agent: Option<String>,
-    /// Where that agent worked.
+    /// Site where the agent was working.
     pub agent_site: Option<String>,
-    /// How it ended.
+    /// Final outcome.
     pub outcome: Outcome,
-    /// When it arrived, in ms since 1970 in UTC.
+    /// Arrival time, in ms since the Unix epoch.
     pub arrived_ms: u64,
-    /// When it entered its last queue, in ms since 1970 in UTC.
+    /// Time of entry into the last queue, in ms since the Unix epoch.
     pub entered_queue_ms: u64,
-    /// When it was answered last, in ms since 1970 in UTC.
+    /// Time when the contact was last answered, in ms since the Unix epoch.
     pub answered_ms: Option<u64>,
-    /// When it was closed, in ms since 1970 in UTC.
+    /// Time when the contact was closed, in ms since the Unix epoch.
     pub closed_ms: u64,
-    /// Conversation without hold.
+    /// Talk time, excluding hold.
     pub talk_ms: u64,
-    /// Time on hold.
+    /// Hold time.
     pub hold_ms: u64,
-    /// Wrap-up of all its agents.
+    /// Total wrap-up time of all agents.
     pub wrap_up_ms: u64,
-    /// How often an agent passed it on.
+    /// Number of transfers by agents.
     pub transfers: u32,
-    /// Offers that came to nothing.
+    /// Number of unsuccessful offers.
     pub failed_offers: u32,
-    /// The subject that an agent noted.
+    /// Disposition code assigned by an agent.
     pub disposition: Option<String>,
-    /// Whether the customer was helped.
+    /// Whether the customer's issue was resolved.
     pub resolved: Option<bool>,
-    /// Where its recording is.
+    /// Location of the recording.
     pub recording: Option<String>,
-    /// Notes of its agents. Those that were written after the end are in `amendments`.
+    /// Agents' notes. Notes written after the contact was closed are in `amendments`.
     pub notes: Option<String>,
 }
 
@@ -114,21 +115,21 @@ impl ClosedContact {
     }
 }
 
-/// What became known of a contact beside its record.
+/// Information added to a contact separately from its record.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(inline)]
 pub struct Amendment {
     /// The customer's rating, from 0 to 100.
     pub csat: Option<u32>,
-    /// The subject, as noted by an agent who had passed the contact on or whose wrap-up was over.
+    /// Disposition code assigned by an agent after a transfer or after wrap-up ended.
     pub disposition: Option<String>,
-    /// Whether the customer was helped.
+    /// Whether the customer's issue was resolved.
     pub resolved: Option<bool>,
-    /// The number outside to which an agent passed the customer on.
+    /// External number to which an agent transferred the customer.
     pub passed_out: Option<String>,
-    /// Where the recording is, as the front end told it later.
+    /// Location of the recording, as reported later by the ingress.
     pub recording: Option<String>,
-    /// Notes that an agent wrote later.
+    /// Notes added later by an agent.
     pub notes: Option<String>,
 }
 
@@ -153,28 +154,28 @@ impl Amendment {
     }
 }
 
-/// A moment on the way of a contact.
+/// An event in a contact's history.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(inline)]
 pub struct Moment {
-    /// The time since the contact arrived.
+    /// Time since the contact arrived, in ms.
     pub after_ms: u64,
-    /// enqueued, overflowed, transferred, offered, offer-ended, connected, held, retrieved, consulted, conferred,
-    /// became-callback, hung-up, ended, wrap-up, wrapped-up, …
+    /// Event type: enqueued, overflowed, transferred, offered, offer-ended, connected, held,
+    /// retrieved, consulted, conferred, became-callback, hung-up, ended, wrap-up, wrapped-up, …
     pub what: String,
-    /// The queue that it came to.
+    /// Queue that the contact entered.
     pub queue: Option<String>,
-    /// Who got the offer, or has wrapped up after a transfer.
+    /// Agent who received the offer, or who finished wrap-up after a transfer.
     pub agent: Option<String>,
-    /// Where that agent worked.
+    /// Site where the agent was working.
     pub site: Option<String>,
-    /// Why it went to another queue, or why the offer came to nothing.
+    /// Reason for the move to another queue, or for the unsuccessful offer.
     pub cause: Option<String>,
-    /// The contact of the question to a colleague.
+    /// Contact id of the consultation.
     pub consult: Option<String>,
-    /// For `left-out`, and `shortened` in older records: how many moments are missing here.
+    /// Number of omitted events, for `left-out` (and `shortened` in older records).
     pub count: Option<u32>,
-    /// For `shortened`: the time on hold among them.
+    /// Hold time within the omitted events, for `shortened`.
     pub hold_ms: Option<u64>,
 }
 

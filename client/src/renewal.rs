@@ -27,13 +27,13 @@ const NODE_TIMEOUT: Duration = Duration::from_secs(5);
 #[derive(Debug, thiserror::Error)]
 pub enum RenewalError {
     /// The identity was not loaded from a file.
-    #[error("the identity has no file")]
+    #[error("the identity was not loaded from a file")]
     NoFile,
     /// The renewed certificate cannot be stored.
     #[error(transparent)]
     Storage(#[from] NewKeyError),
     /// The signing request cannot be created.
-    #[error("the signing request cannot be created: {0}")]
+    #[error("cannot create the certificate signing request: {0}")]
     SigningRequest(#[from] rcgen::Error),
     /// The certificate that a node returned is unusable.
     #[error("the renewed certificate does not match this identity")]
@@ -66,16 +66,16 @@ impl Identity {
             loaded.principal == self.principal && loaded.authority_der == self.authority_der;
         let (true, Some(shared), Some(new)) = (is_same, &self.credential, &loaded.credential)
         else {
-            return invalid("it belongs to another principal or cluster");
+            return invalid("the file belongs to another principal or cluster");
         };
         if let Some(renewed) = self.stored_renewal(&new.get()) {
             new.set(Arc::new(renewed));
         }
         if new.get().config.is_err() {
-            return invalid("its key does not match its certificate");
+            return invalid("the private key does not match the certificate");
         }
         if loaded.check_expiry().is_err() {
-            return invalid("its certificate has expired");
+            return invalid("the certificate has expired");
         }
         shared.set(new.get());
         Ok(())

@@ -36,7 +36,7 @@ impl Client {
             Ok(Err(status)) => Err(failed(&status)),
             Err(_) => Err(ClientError::Unavailable {
                 within: STATUS_TIMEOUT,
-                last: "it did not answer".to_owned(),
+                last: "the node did not respond".to_owned(),
             }),
         }
     }
@@ -45,7 +45,7 @@ impl Client {
     /// one.
     pub async fn leader(&self) -> Result<usize, ClientError> {
         let until = Instant::now() + self.deadline;
-        let mut last = "no node leads".to_owned();
+        let mut last = "the cluster has no leader".to_owned();
         loop {
             for (at, answer) in self.query_each_node().await.into_iter().enumerate() {
                 match answer {
@@ -88,7 +88,7 @@ impl Client {
                 Err(error) => error.to_string(),
                 Ok(answers) => match compare_state_hashes(&answers) {
                     Some(comparison) => return Ok(comparison),
-                    None => "they have not applied the same entries yet".to_owned(),
+                    None => "the nodes have not yet applied the same log entries".to_owned(),
                 },
             };
             if Instant::now() >= until {

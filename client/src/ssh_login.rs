@@ -73,12 +73,12 @@ fn ask(socket: &Path, line: &str) -> Result<(String, BlockingStream), String> {
         Ok::<_, io::Error>((answer, reader.into_inner()))
     };
     let (answer, stream) = asked().map_err(|error| {
-        format!("the node on this machine does not answer at {}: {error}", socket.display())
+        format!("cannot connect to the local node at {}: {error}", socket.display())
     })?;
     match answer.trim_end_matches('\n').split_once(' ') {
         Some(("refused", why)) => Err(why.to_owned()),
         Some((_, rest)) => Ok((rest.to_owned(), stream)),
-        None => Err("the node on this machine ended the conversation".to_owned()),
+        None => Err("the local node closed the connection".to_owned()),
     }
 }
 
@@ -136,8 +136,7 @@ impl Visit {
         from: &str,
     ) -> Result<Self, String> {
         let (answer, held) = ask(socket, &format!("enter {ticket} {connection} {from}"))?;
-        let bad =
-            || "the node on this machine gave an answer that this program does not know".to_owned();
+        let bad = || "the local node sent an unrecognised response".to_owned();
         let [secret, principal, cluster, authority] = answer.split(' ').collect::<Vec<_>>()[..]
         else {
             return Err(bad());
@@ -193,7 +192,7 @@ impl Visit {
             None if answer == "ok" => Ok(TokioIo::new(stream)),
             Some(("over", why)) => Err(SessionEnded(why.to_owned()).into()),
             Some((_, why)) => Err(why.into()),
-            None => Err("the node on this machine ended the conversation".into()),
+            None => Err("the local node closed the connection".into()),
         }
     }
 }

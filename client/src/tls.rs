@@ -144,7 +144,7 @@ impl Connector {
         let unusable =
             |why: &dyn std::fmt::Display| ClientError::BadIdentity { why: why.to_string() };
         let credential = identity.credential.clone();
-        let credential = credential.ok_or_else(|| unusable(&"it has no certificate"))?;
+        let credential = credential.ok_or_else(|| unusable(&"the identity has no certificate"))?;
         if let Err(error) = &credential.get().config {
             return Err(unusable(error));
         }

@@ -36,7 +36,7 @@ pub struct Happened {
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum WatchError {
     /// The node no longer retains the events after the token.
-    #[error("what happened meanwhile is not kept by the node any more")]
+    #[error("the node no longer retains the missed events")]
     Compacted,
     /// The node is behind the token, shutting down or unreachable. Retry later or on another node.
     #[error("{0}")]
@@ -86,7 +86,9 @@ impl Watch {
         match response.news {
             Some(News::Started(_)) => Ok(()),
             Some(News::Ended(ended)) => Err(why(ended.why())),
-            _ => Err(WatchError::Elsewhere("the watch does not begin as it should".to_owned())),
+            _ => {
+                Err(WatchError::Elsewhere("the watch began with an unexpected message".to_owned()))
+            }
         }
     }
 
@@ -119,7 +121,7 @@ impl Watch {
     async fn message(&mut self) -> Result<api::WatchResponse, WatchError> {
         match self.responses.message().await {
             Ok(Some(response)) => Ok(response),
-            Ok(None) => Err(WatchError::Elsewhere("the node has ended the watch".to_owned())),
+            Ok(None) => Err(WatchError::Elsewhere("the node closed the watch".to_owned())),
             Err(status) => Err(WatchError::Elsewhere(words(&status))),
         }
     }
@@ -133,8 +135,8 @@ fn build_watch_request(after: Option<api::Token>, kinds: &[Kind]) -> api::WatchR
 fn why(why: Why) -> WatchError {
     match why {
         Why::Compacted => WatchError::Compacted,
-        Why::Behind => WatchError::Elsewhere("the node is behind".to_owned()),
-        Why::NodeEnding => WatchError::Elsewhere("the node is ending".to_owned()),
-        Why::Unspecified => WatchError::Elsewhere("the watch is over".to_owned()),
+        Why::Behind => WatchError::Elsewhere("the node is lagging behind the cluster".to_owned()),
+        Why::NodeEnding => WatchError::Elsewhere("the node is shutting down".to_owned()),
+        Why::Unspecified => WatchError::Elsewhere("the watch has ended".to_owned()),
     }
 }

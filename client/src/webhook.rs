@@ -54,7 +54,7 @@ pub fn new_secret() -> WebhookSecret {
     let mut bytes = [0; SECRET_BYTES];
     rand::rng().fill_bytes(&mut bytes);
     let secret = WebhookSecret::new(&format!("whsec_{}", BASE64.encode(&bytes)));
-    secret.unwrap_or_else(|_| unreachable!("32 bytes in base64 are a secret"))
+    secret.unwrap_or_else(|_| unreachable!("32 base64-encoded bytes must form a valid secret"))
 }
 
 impl Client {

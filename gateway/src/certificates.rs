@@ -68,7 +68,7 @@ impl CertificateUpkeep {
                 tracing::error!("{expired}; install a new identity and reload the gateway");
             }
             (Err(error), _) if left < Duration::from_millis(CERTIFICATE_LEFT_MIN.0) => {
-                tracing::warn!(%error, days_left, "the certificate expires soon, and its renewal failed");
+                tracing::warn!(%error, days_left, "certificate expires soon and renewal failed");
             }
             (Err(error), _) => tracing::debug!(%error, days_left, "certificate renewal failed"),
         }
@@ -83,7 +83,7 @@ impl CertificateUpkeep {
             Err(error) => tracing::error!(
                 path = %self.identity_file.display(),
                 %error,
-                "certificate reload failed; the current one stays in use"
+                "certificate reload failed; keeping the current certificate"
             ),
         }
     }

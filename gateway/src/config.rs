@@ -233,7 +233,7 @@ impl RecordingsToml {
         let Self { folder: own, copy_to, record_key, pause_key } = self;
         for (name, keys) in [("record_key", &record_key), ("pause_key", &pause_key)] {
             if keys.len() > 4 || !keys.chars().all(is_key) {
-                return Err(format!("`recordings.{name}` is up to 4 keys of a phone: 0-9, * or #"));
+                return Err(format!("`recordings.{name}` must be up to 4 DTMF keys: 0-9, * or #"));
             }
         }
         let copy_to = copy_to.map(|copies| folder.join(copies));
@@ -256,11 +256,12 @@ impl TryFrom<String> for Span {
     fn try_from(text: String) -> Result<Self, String> {
         // Earlier releases allow a space before the unit.
         let span = language::durations::parse(&text.replace(' ', ""));
-        let span = span.ok_or_else(|| format!("{text:?} is no time such as 45s or 2m"))?;
+        let span =
+            span.ok_or_else(|| format!("{text:?} is not a valid duration, such as 45s or 2m"))?;
         let span = Duration::from_millis(span.0);
         // Asterisk counts in whole seconds, and a duration over a day is likely a typo.
         if span.subsec_millis() > 0 || span > Duration::from_secs(86_400) {
-            return Err(format!("{text:?} must be whole seconds, and at most 1d"));
+            return Err(format!("{text:?} must be a whole number of seconds, at most 1d"));
         }
         Ok(Self(span))
     }
@@ -281,13 +282,13 @@ impl Served {
         let pages = written.pages.take();
         if pages.is_some() && written.http.is_none() {
             return Err(wrong(
-                "[pages] needs [http], which says where the gateway listens".to_owned(),
+                "[pages] requires [http], which sets the gateway's listen address".to_owned(),
             ));
         }
         let http = written.http.take().map(|http| http.check(pages, folder));
         let http = http.transpose().map_err(wrong)?;
         let lookup_secret = written.lookups.secret.take().map(|text| {
-            let what = "`lookups.secret` is whsec_ and the base64 of 24 to 64 bytes";
+            let what = "`lookups.secret` must be whsec_ followed by 24 to 64 bytes in base64";
             Secret::new(&text).ok_or_else(|| wrong(what.to_owned()))
         });
         let lookup_secret = lookup_secret.transpose()?;
@@ -299,7 +300,8 @@ impl Served {
         let (identity, source) = (folder.join(&written.identity), written.source);
         let connector = match written.asterisk.take() {
             None if http.is_none() => {
-                let what = "it needs [asterisk], for the telephone, or [http], for programs";
+                let what =
+                    "at least one of [asterisk] (telephony) and [http] (HTTP API) is required";
                 return Err(wrong(what.to_owned()));
             }
             None => None,
@@ -308,7 +310,7 @@ impl Served {
                     (Some(password), None) => password.clone(),
                     (None, Some(file)) => first_line(&read(&folder.join(file))?).to_owned(),
                     _ => {
-                        let what = "[asterisk] needs `password` or `password_file`";
+                        let what = "[asterisk] requires `password` or `password_file`";
                         return Err(wrong(what.to_owned()));
                     }
                 };
@@ -345,7 +347,7 @@ fn words(text: &str, error: &toml::de::Error) -> String {
     let is_secret = |line: &str| line.contains("password") || line.contains("secret");
     let is_secret = text.lines().nth(line).is_some_and(is_secret);
     let message = language::parser_message(error.message());
-    let what = if is_secret { "this is no text in quotes" } else { &message };
+    let what = if is_secret { "expected a quoted string" } else { &message };
     format!("line {}: {what}", line + 1)
 }
 
@@ -397,17 +399,19 @@ impl Written {
         for (site, template) in &sites {
             if !template.contains("{phone}") {
                 return Err(format!(
-                    "`phones.sites.{site}` needs {{phone}}, as in PJSIP/{{phone}}"
+                    "`phones.sites.{site}` must contain {{phone}}, as in PJSIP/{{phone}}"
                 ));
             }
         }
         if outside.as_ref().is_some_and(|template| !template.contains("{number}")) {
-            return Err("`phones.outside` needs {number}, as in PJSIP/{number}@trunk".to_owned());
+            return Err(
+                "`phones.outside` must contain {number}, as in PJSIP/{number}@trunk".to_owned()
+            );
         }
         let WaitingToml { music, announce_every, callback_key, callback_sound, patience } =
             self.waiting;
         if callback_key.as_ref().is_some_and(|key| key.len() != 1 || !key.chars().all(is_key)) {
-            return Err("`waiting.callback_key` is one key of a phone: 0-9, * or #".to_owned());
+            return Err("`waiting.callback_key` must be a single DTMF key: 0-9, * or #".to_owned());
         }
         let seconds = |given: Option<Span>, default: u64| {
             given.map_or(Duration::from_secs(default), |span| span.0)
@@ -443,8 +447,8 @@ impl Written {
 impl AsteriskToml {
     fn login(self, password: String) -> Result<Login, String> {
         let Some(rest) = self.url.strip_prefix("http://") else {
-            let words = "`asterisk.url` begins with http://: the connector stands beside its Asterisk, and what they \
-                         say to each other does not leave the machine";
+            let words = "`asterisk.url` must begin with http://: the connector runs on the same \
+                         machine as Asterisk, so their traffic stays local";
             return Err(words.to_owned());
         };
         let (address, path) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
@@ -453,7 +457,8 @@ impl AsteriskToml {
         let plain = |b: u8| b.is_ascii_alphanumeric() || matches!(b, b'-' | b'_' | b'.');
         if self.application.is_empty() || !self.application.bytes().all(plain) {
             return Err(
-                "`asterisk.application` has only letters, digits, `-`, `_` and `.`".to_owned()
+                "`asterisk.application` may contain only letters, digits, `-`, `_` and `.`"
+                    .to_owned(),
             );
         }
         Ok(Login {

@@ -42,7 +42,7 @@ pub enum GatewayError {
         why: String,
     },
     /// The cluster has no site with the id in `gateway.toml`.
-    #[error("there is no site {site}")]
+    #[error("site {site} does not exist")]
     UnknownSite {
         /// The configured id.
         site: String,
@@ -50,6 +50,6 @@ pub enum GatewayError {
         known: Vec<String>,
     },
     /// Another connector has taken over this Asterisk.
-    #[error("another connector has taken over the application of this Asterisk")]
+    #[error("another connector has taken over this Asterisk's ARI application")]
     Replaced,
 }

@@ -124,15 +124,19 @@ impl IslandMonitor {
             Ok(side) if side == *self.side.borrow() => {}
             Ok(side) => {
                 match &side {
-                    Side::Cluster => tracing::info!("this city works with the others again"),
+                    Side::Cluster => {
+                        tracing::info!("site left island mode and rejoined the cluster")
+                    }
                     Side::Island { epoch, site, address } => {
-                        let why = "this city is cut off from the others: it serves its own callers";
+                        let why = "site is partitioned; serving its own callers in island mode";
                         tracing::warn!(epoch, site, address, "{why}");
                     }
                 }
                 self.side.send_replace(side);
             }
-            Err(error) => tracing::warn!(%error, "the gateway stays on its side"),
+            Err(error) => {
+                tracing::warn!(%error, "island mode check failed; keeping the current mode")
+            }
         }
     }
 

@@ -58,7 +58,7 @@ pub(crate) async fn find(
             cluster
         }
         Err(error @ (ClientError::Unavailable { .. } | ClientError::Unknown { .. })) => {
-            tracing::warn!(%error, "no node of the cluster answers yet");
+            tracing::warn!(%error, "no cluster node is reachable yet");
             // The sites of these nodes are unknown, so treat each node as its own site.
             let known = first.nodes().map(|(address, _)| (address.to_owned(), address.to_owned()));
             Cluster { nodes: known.collect(), ..Cluster::default() }

@@ -56,7 +56,7 @@ impl NumberPlan {
                 std::thread::spawn(move || preload(&plan));
                 Ok(())
             }
-            None => Err(format!("`{table}` needs `country`")),
+            None => Err(format!("`{table}` requires `country`")),
         };
         let is_set = |prefix: &str, default: String| !prefix.is_empty() && prefix != default;
         if self.country.is_some()
@@ -70,7 +70,7 @@ impl NumberPlan {
         for (site, there) in &self.sites {
             let table = format!("numbers.sites.{site}");
             if !there.sites.is_empty() {
-                return Err(format!("`{table}` has no sites of its own"));
+                return Err(format!("`{table}` cannot contain nested sites"));
             }
             check(&table, there)?;
         }

@@ -319,7 +319,7 @@ impl Session {
     fn ask(&mut self, request: Request) -> Option<u64> {
         let tag = self.desk.ask(request);
         if tag.is_none() {
-            tracing::warn!(agent = self.agent, "too many wishes have no answer yet");
+            tracing::warn!(agent = self.agent, "too many pending requests from the agent's phone");
         }
         tag
     }
@@ -407,7 +407,7 @@ impl Session {
             }
             DesktopNews::Answered { tag, request, result } => {
                 if let Err(error) = &result {
-                    tracing::warn!(agent = self.agent, %error, "a wish was not fulfilled");
+                    tracing::warn!(agent = self.agent, %error, "request from the agent's phone failed");
                 }
                 self.answered(tag, result.is_ok());
                 if let Request::UsePhone(UsePhone { phone, .. }) = request
@@ -417,11 +417,16 @@ impl Session {
                 }
             }
             DesktopNews::Broken { endpoint, why } => {
-                tracing::debug!(agent = self.agent, endpoint, why, "a session is opened elsewhere");
+                tracing::debug!(
+                    agent = self.agent,
+                    endpoint,
+                    why,
+                    "agent session disconnected; reopening it on another node"
+                );
                 self.switch_nodes();
             }
             DesktopNews::Over { why, .. } => {
-                tracing::info!(agent = self.agent, why = why.as_str_name(), "a session is over");
+                tracing::info!(agent = self.agent, why = why.as_str_name(), "agent session ended");
                 return false;
             }
         }

@@ -112,7 +112,7 @@ impl Recordings {
             for name in parts(copies, places.iter().map(String::as_str)) {
                 let path = copies.join(format!("{name}.wav"));
                 if let Err(error) = fs::remove_file(&path) {
-                    tracing::error!(path = %path.display(), %error, "a copy is not deleted");
+                    tracing::error!(path = %path.display(), %error, "failed to delete recording copy");
                 }
             }
         }
@@ -125,7 +125,7 @@ impl Recordings {
         let is_within = file.components().all(|part| matches!(part, Component::Normal(_)));
         let Some(copies) = self.copy_to.as_ref().filter(|_| is_within) else { return };
         if let Err(error) = copy(&self.folder.join(&file), &copies.join(&file)) {
-            tracing::error!(name, %error, "a recording is not copied; it is tried again");
+            tracing::error!(name, %error, "failed to copy recording; will retry");
         }
     }
 
@@ -149,7 +149,7 @@ impl Recordings {
             if file.is_over(keep, now)
                 && let Err(error) = fs::remove_file(&file.path)
             {
-                tracing::error!(path = %file.path.display(), %error, "a copy is not deleted");
+                tracing::error!(path = %file.path.display(), %error, "failed to delete recording copy");
             }
         }
         over
@@ -172,7 +172,7 @@ fn parts<'a>(folder: &Path, places: impl IntoIterator<Item = &'a str>) -> Vec<St
             // All recordings of that day were deleted.
             Err(error) if error.kind() == io::ErrorKind::NotFound => continue,
             Err(error) => {
-                tracing::error!(day, %error, "recordings cannot be looked at");
+                tracing::error!(day, %error, "failed to list recordings");
                 continue;
             }
         };
@@ -227,7 +227,7 @@ fn files(folder: &Path) -> Vec<Recording> {
         // Nothing has been recorded yet.
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Vec::new(),
         Err(error) => {
-            tracing::error!(folder = %folder.display(), %error, "recordings cannot be looked at");
+            tracing::error!(folder = %folder.display(), %error, "failed to list recordings");
             return Vec::new();
         }
     };

@@ -42,7 +42,7 @@ impl References {
                     sleep(RETRY_DELAY).await;
                 }
                 Err(error) => {
-                    tracing::warn!(%error, "gateway.toml: checking sites and queues failed");
+                    tracing::warn!(%error, "gateway.toml: failed to validate sites and queues");
                     break;
                 }
             }

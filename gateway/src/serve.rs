@@ -71,8 +71,7 @@ pub async fn serve(
         let services = async {
             match (connector, http) {
                 (Some(connector), Some(http)) => {
-                    let telephone =
-                        supervise_service("the telephone", || connect(connector.clone()));
+                    let telephone = supervise_service("telephony", || connect(connector.clone()));
                     let programs = supervise_service("HTTP", || answer(http.clone()));
                     tokio::try_join!(telephone, programs).map(|_| ())
                 }
@@ -106,7 +105,7 @@ where
         if matches!(error, GatewayError::Replaced) {
             return Err(error);
         }
-        tracing::error!(what, %error, "cannot be served; the gateway tries again in 10 s");
+        tracing::error!(what, %error, "service failed; retrying in 10 s");
         sleep(RESTART_DELAY).await;
     }
     Ok(())

@@ -37,7 +37,7 @@ pub fn check_plan(plan: NumberPlan) -> Result<NumberPlan, Rejection> {
     let plan = plan.normalise()?;
     // Where there is no national prefix, as in Italy, the 0 belongs to the area code.
     if plan.area.starts_with('0') && national_prefix(&plan).is_some() {
-        let what = "write the area code without the national prefix: 44, not 044";
+        let what = "specify the area code without the national prefix: 44, not 044";
         return Err(Rejection::InvalidConfig { what });
     }
     Ok(plan)

@@ -29,7 +29,7 @@ pub mod api;
 mod assemble;
 pub mod backup;
 pub mod config;
-#[allow(clippy::disallowed_methods, reason = "here the seams are filled with this machine's")]
+#[allow(clippy::disallowed_methods, reason = "this module provides the real system dependencies")]
 pub mod daemon;
 pub mod drill;
 pub mod explain;
@@ -40,7 +40,7 @@ pub mod island;
 pub mod joining;
 pub mod leader;
 pub mod log_time;
-#[allow(clippy::disallowed_methods, reason = "a part of the daemon: sockets of this machine")]
+#[allow(clippy::disallowed_methods, reason = "daemon code that uses real sockets")]
 pub mod metrics;
 mod node;
 pub mod panics;
@@ -49,7 +49,7 @@ pub mod peers;
 #[allow(
     clippy::disallowed_macros,
     clippy::disallowed_methods,
-    reason = "the seams of a node are filled here, with those of this machine"
+    reason = "this module wires a node to the real system dependencies"
 )]
 pub mod program;
 pub mod quorum;
@@ -63,7 +63,7 @@ pub mod seams;
 pub mod sessions;
 pub mod setup;
 pub mod shutdown;
-#[allow(clippy::disallowed_methods, reason = "a socket of this machine")]
+#[allow(clippy::disallowed_methods, reason = "uses a real socket")]
 pub mod ssh_login;
 pub mod stopwatch;
 pub mod storage;

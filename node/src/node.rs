@@ -350,7 +350,7 @@ impl<RT: AsyncRuntime> Node<RT> {
         self.inner.shutdown.pull();
         let _ = RT::timeout(ISLAND_STOP_TIMEOUT, self.inner.shutdown.released()).await;
         if let Err(error) = self.inner.raft.shutdown().await {
-            tracing::error!(%error, "Raft did not end well");
+            tracing::error!(%error, "Raft shutdown failed");
         }
     }
 

@@ -58,7 +58,7 @@ pub fn install_panic_hook(end_log: fn(), last_words: impl Fn() -> String + Send 
 }
 
 /// Exits the process after `EXIT_TIMEOUT`, in case writing its final messages blocks.
-#[expect(clippy::disallowed_methods, reason = "the runtime may be what failed")]
+#[expect(clippy::disallowed_methods, reason = "the async runtime itself may have failed")]
 pub(crate) fn exit_after_timeout(exit_code: i32) {
     let end = move || {
         thread::sleep(EXIT_TIMEOUT);

@@ -15,13 +15,16 @@ use crate::submit::COMMAND_DEADLINE;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ReadError {
     /// There is no leader, or the leader is unreachable or unable to respond.
-    #[error("no leader can say now what is committed; try again, or read what this node has")]
+    #[error(
+        "no leader is available to confirm the latest commit; try again, or allow a stale \
+             read from this node"
+    )]
     NoLeader,
     /// The node has halted, so its state is unreliable.
-    #[error("this node has stopped; ask another")]
+    #[error("this node has stopped; try another node")]
     Halted,
     /// The node did not catch up in time.
-    #[error("this node is behind; try again, or ask another")]
+    #[error("this node is lagging; try again, or try another node")]
     Behind,
 }
 

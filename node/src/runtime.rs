@@ -74,7 +74,7 @@ impl AsyncRuntime for TokioRuntime {
         self.0.block_on(future)
     }
 
-    #[allow(clippy::disallowed_methods, reason = "this is the runtime")]
+    #[allow(clippy::disallowed_methods, reason = "this is the runtime abstraction itself")]
     fn spawn_blocking<F, T>(f: F) -> impl Future<Output = Result<T, io::Error>> + Send
     where
         F: FnOnce() -> T + Send + 'static,

@@ -115,7 +115,7 @@ impl<RT: AsyncRuntime> Sessions<RT> {
             .await
             .is_ok_and(|view| view.is_ok());
         self.known(key).ok_or_else(|| match is_current {
-            true => Status::unauthenticated("this session is over"),
+            true => Status::unauthenticated("this session has ended"),
             false => unconfirmed_session_status(),
         })
     }
@@ -123,5 +123,5 @@ impl<RT: AsyncRuntime> Sessions<RT> {
 
 /// Returns the status for a call whose session has not been confirmed by a quorum.
 pub fn unconfirmed_session_status() -> Status {
-    not_done("no majority says now whether this session is good; try again")
+    not_done("cannot validate the session without a quorum; try again")
 }

@@ -44,16 +44,16 @@ impl Explain for SetupError {
             Self::Identity(error) => error.explain(),
             Self::AlreadyBootstrapped => Explanation::new(
                 "E-FOUNDED-BEFORE",
-                "this node does not start",
-                "founding.done.toml says that it has founded its cluster, and founding.toml would \
-                 have it do so again",
-                "move founding.toml away; if the data folder is lost, join anew as another node",
+                "this node cannot start",
+                "founding.done.toml shows that it has already bootstrapped its cluster, and \
+                 founding.toml would bootstrap it again",
+                "move founding.toml elsewhere; if the data directory is lost, rejoin as a new node",
             ),
             Self::Mismatch { what } => Explanation::new(
                 "E-SETUP-MISMATCH",
-                "the files of this node do not belong together",
+                "this node's files do not match each other",
                 what.clone(),
-                "put each file back into the folder of its node",
+                "return each file to the data directory of its own node",
             ),
         }
     }

@@ -22,54 +22,55 @@ use crate::gateway::GatewayVerb;
 use crate::manual::ManArgs;
 use crate::ssh::{self, SshVerb};
 
-/// Quorumcall, one contact centre over many cities.
+/// Quorumcall, a highly available multi-site contact centre.
 #[derive(Debug, Parser)]
 #[command(name = "quorumcall", version = node::program::version(), arg_required_else_help = true)]
 pub struct Program {
-    /// Whom to ask, and how to answer.
+    /// Connection and output options.
     #[command(flatten)]
     options: Options,
-    /// What to do.
+    /// Subcommand to run.
     #[command(subcommand)]
     command: Command,
 }
 
-/// What to do.
+/// Subcommand to run.
 #[derive(Debug, Subcommand)]
 enum Command {
     #[command(flatten)]
     Ask(admin_tui::cli::Command),
-    /// A contact centre from the configuration of another system.
+    /// Import a contact centre from another system's configuration.
     #[command(subcommand)]
     Import(ImportVerb),
-    /// The gateway of a city: calls of its Asterisk, pages for agents and supervisors, HTTP for programs.
+    /// Run a site's gateway: Asterisk connector, web app for agents and supervisors, and HTTP API.
     #[command(subcommand)]
     Gateway(GatewayVerb),
-    /// Replays a real call log, and compares the result with what really happened.
+    /// Replay a real call log and compare the result with the actual outcome.
     ///
-    /// Callers arrive when they arrived, hang up when their patience ended, and are served as
-    /// long as they were served. Times of the log are taken as UTC. Without further arguments a
-    /// cluster with a node in each city is started on this machine, and removed afterwards.
+    /// Callers keep their original arrival times, patience and handling times. Timestamps in the
+    /// log are read as UTC. By default, a temporary cluster with one node per site is started on
+    /// this machine.
     Replay(ReplayArgs),
-    /// Loads a cluster the way front ends and desktops do, and prints rates and latencies.
+    /// Benchmark a cluster with simulated ingress and desktop load, and print throughput and
+    /// latency.
     ///
-    /// Without further arguments three nodes are started on this machine, and removed afterwards.
+    /// By default, a temporary three-node cluster is started on this machine.
     Bench(BenchArgs),
-    /// Shows three cities that share one queue, on this machine.
+    /// Run a demo of three sites sharing one queue on this machine.
     ///
-    /// Five nodes run as processes; customers call, chat and lose patience, sixty agents answer. A
-    /// city can be killed on the way. Ctrl-C ends everything it started.
+    /// Five nodes run as separate processes; simulated customers call, chat and abandon, and sixty
+    /// agents answer. You can kill a site while the demo runs. Ctrl-C stops all its processes.
     Demo(DemoArgs),
-    /// Answers sshd on the machine of a node, so that people come in by SSH. docs/ssh.md says how it is set up.
+    /// Handle SSH logins for sshd on a node's machine. See docs/ssh.md for the setup.
     #[command(subcommand, hide = true)]
     Ssh(SshVerb),
-    /// Opens the console, as `quorumcall` alone does.
+    /// Open the console (the default without a command).
     Console(ConsoleArgs),
-    /// Explains an error code or an alarm: what it means and what to do. Needs no cluster.
+    /// Explain an error code or alarm and its remedy. Works without a cluster.
     Explain(ExplainArgs),
-    /// Prints the completion script for a shell.
+    /// Print a shell completion script.
     Completions(CompletionsArgs),
-    /// Prints the manual page, or writes those of all commands.
+    /// Print the manual page, or write the pages of all commands.
     Man(ManArgs),
 }
 
@@ -101,8 +102,7 @@ pub fn whole() -> clap::Command {
     Program::command().mut_subcommand("node", |node| {
         // List the daemon's subcommands after the operator's instead of interleaving them.
         let verbs = daemon.get_subcommands().map(|verb| verb.clone().display_order(None));
-        node.about("Members of the cluster, one process each; and the daemon itself")
-            .subcommands(verbs)
+        node.about("Manage cluster nodes; and run the node daemon").subcommands(verbs)
     })
 }
 
@@ -249,7 +249,7 @@ fn carry_out(program: Program, out: &mut impl Write, err: &mut impl Write) -> Ex
             let (_end, notes) = tokio::sync::mpsc::unbounded_channel();
             console::run(&options, &args, notes).map(|()| Answer::from(String::new()))
         }
-        Command::Ask(_) => unreachable!("it was carried out above"),
+        Command::Ask(_) => unreachable!("handled above"),
     };
     admin_tui::finish(done, out, err)
 }

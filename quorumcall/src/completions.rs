@@ -9,10 +9,10 @@ use crate::command::whole;
 /// Arguments of `quorumcall completions`.
 #[derive(Debug, Args)]
 pub struct CompletionsArgs {
-    /// The shell that is to complete.
+    /// Shell to generate completions for.
     #[arg(value_name = "SHELL", value_enum)]
     pub shell: Shell,
-    /// The program whose commands are completed.
+    /// Binary to generate completions for.
     #[arg(long, value_name = "NAME", value_parser = ["quorumcall", ALONE], default_value = "quorumcall")]
     pub program: String,
 }

@@ -80,13 +80,13 @@ macro_rules! entries {
 /// All codes except the CLI's own, which are in [`ErrorCode`].
 const SECTIONS: &[Section] = &[
     Section {
-        title: "Refusals of the contact centre",
+        title: "Command rejections",
         introduction: include_str!("../../docs/errors/sections/refusals.md"),
         is_list: false,
         entries: acd::refusal_codes!(entries),
     },
     Section {
-        title: "Problems of the HTTP API",
+        title: "HTTP API errors",
         introduction: include_str!("../../docs/errors/sections/http.md"),
         is_list: true,
         entries: entries! {
@@ -157,7 +157,7 @@ const SECTIONS: &[Section] = &[
         },
     },
     Section {
-        title: "Errors of `quorumcall node`: founding and starting",
+        title: "Errors of `quorumcall node`: bootstrap and startup",
         introduction: include_str!("../../docs/errors/sections/starting.md"),
         is_list: false,
         entries: entries! {
@@ -179,7 +179,7 @@ const SECTIONS: &[Section] = &[
         },
     },
     Section {
-        title: "Recovery and backups of a node",
+        title: "Node recovery and backups",
         introduction: include_str!("../../docs/errors/sections/recovery.md"),
         is_list: false,
         entries: entries! {
@@ -204,7 +204,7 @@ const SECTIONS: &[Section] = &[
         },
     },
     Section {
-        title: "Storage of a node",
+        title: "Node storage",
         introduction: include_str!("../../docs/errors/sections/storage.md"),
         is_list: false,
         entries: entries! {

@@ -15,7 +15,7 @@ const SUGGESTIONS_MAX: usize = 3;
 /// Arguments of `quorumcall explain`.
 #[derive(Debug, Args)]
 pub struct ExplainArgs {
-    /// The code as an error prints it, such as `E-DISK` or `stale-revision`, or an alarm, such as `site-lost`. Without it,
+    /// Error code, such as `E-DISK` or `stale-revision`, or alarm, such as `site-lost`. If omitted,
     /// all codes are explained.
     #[arg(value_name = "CODE", value_parser = parse_topic)]
     pub code: Option<Topic>,

@@ -10,15 +10,15 @@ use node::program::{RunOptions, end_foreground, run_in_foreground};
 
 use crate::errors;
 
-/// What to do with a gateway.
+/// Gateway subcommands.
 #[derive(Subcommand)]
 pub enum GatewayVerb {
-    /// Runs the gateway in the foreground, until SIGTERM or Ctrl-C
+    /// Run the gateway in the foreground until SIGTERM or Ctrl-C
     Run {
-        /// The configuration; docs/asterisk.md, docs/pages.md and docs/http.md explain it
+        /// Configuration file; see docs/asterisk.md, docs/pages.md and docs/http.md
         #[arg(long, value_name = "FILE", default_value = "gateway.toml")]
         config: PathBuf,
-        /// How to run
+        /// Runtime options
         #[command(flatten)]
         run: RunOptions,
     },

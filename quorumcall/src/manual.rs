@@ -13,7 +13,7 @@ use crate::command::whole;
 /// Arguments of `quorumcall man`.
 #[derive(Debug, Args)]
 pub struct ManArgs {
-    /// Writes a page for each command into this folder, as `quorumcall-NOUN-VERB.1`.
+    /// Directory in which to write a page for each command, named `quorumcall-NOUN-VERB.1`.
     #[arg(value_name = "DIR")]
     pub folder: Option<PathBuf>,
 }

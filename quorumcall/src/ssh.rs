@@ -27,29 +27,29 @@ const SOCKET: &str = "/run/quorumcall/ssh";
 /// The file listing the CAs trusted to sign OpenSSH user certificates.
 const TRUSTED_CA_FILE: &str = "/etc/quorumcall/ssh-authority.pub";
 
-/// What `sshd` asks.
+/// Subcommands invoked by `sshd`.
 #[derive(Debug, Subcommand)]
 pub enum SshVerb {
-    /// Prints the line by which sshd lets somebody in who has this key; nothing for a key that is not good.
+    /// Print the authorized_keys line for a key, or nothing if the key is not authorised.
     Keys {
-        /// Number of the account by which they come: %U.
+        /// UID of the login account (%U).
         uid: u32,
-        /// Kind of the key: %t.
+        /// Key type (%t).
         kind: String,
-        /// The key: %k.
+        /// Public key (%k).
         key: String,
-        /// The socket of the node.
+        /// Path of the node's socket.
         #[arg(long, value_name = "FILE", default_value = SOCKET)]
         socket: PathBuf,
-        /// Public keys of authorities whose certificates let people in, one a line.
+        /// File with the public keys of trusted SSH CAs, one per line.
         #[arg(long, value_name = "FILE", default_value = TRUSTED_CA_FILE)]
         authorities: PathBuf,
     },
-    /// Comes in by a ticket: opens the console, or runs the command line that was given to ssh.
+    /// Log in with a ticket, then open the console or run the command passed to ssh.
     Enter {
-        /// The ticket, good for one SSH connection.
+        /// Login ticket, valid for one SSH connection.
         ticket: String,
-        /// The socket of the node.
+        /// Path of the node's socket.
         #[arg(long, value_name = "FILE", default_value = SOCKET)]
         socket: PathBuf,
     },
@@ -69,7 +69,7 @@ impl SshVerb {
         match line {
             Ok(line) => line.into(),
             Err(why) => {
-                eprintln!("quorumcall: nobody is let in: {why}");
+                eprintln!("quorumcall: login denied: {why}");
                 String::new().into()
             }
         }
@@ -89,15 +89,12 @@ fn line_for_certificate(
     socket: &Path,
     authorities: &Path,
 ) -> Result<String, String> {
-    let Certificate { name, authority, from, until } =
-        Certificate::read(kind, key).ok_or("the certificate cannot be read, or is a machine's")?;
+    let Certificate { name, authority, from, until } = Certificate::read(kind, key)
+        .ok_or("the certificate is malformed or is a host certificate")?;
     let known = fs::read_to_string(authorities).map_err(|error| error.to_string())?;
     let is_it = |line: &str| line.split_whitespace().take(2).eq(authority.split(' '));
     if !known.lines().any(is_it) {
-        return Err(format!(
-            "the authority of the certificate is not in {}",
-            authorities.display()
-        ));
+        return Err(format!("the certificate's CA is not listed in {}", authorities.display()));
     }
     // Validate the name, because it is placed inside quotes.
     let name = PrincipalId::new(&name).map_err(|why| why.to_string())?;
@@ -117,7 +114,9 @@ fn forced_command(ticket: &str, socket: &Path) -> Result<String, String> {
         |text: &str| text.bytes().all(|b| b.is_ascii_alphanumeric() || b"/._-".contains(&b));
     match is_plain(&program) && is_plain(&socket) && is_plain(ticket) {
         true => Ok(format!("{program} ssh enter {ticket} --socket {socket}")),
-        false => Err("the path of the program or of the socket has unusual characters".to_owned()),
+        false => {
+            Err("the path of the binary or the socket contains unsupported characters".to_owned())
+        }
     }
 }
 

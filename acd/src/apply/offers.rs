@@ -46,7 +46,7 @@ impl Centre {
         with_agent.last_offer = seq;
         let (agent_id, session) = (with_agent.id().clone(), with_agent.session);
         let Some(site) = session.map(|s| s.site) else {
-            unreachable!("only agents with a session are matched");
+            unreachable!("a matched agent must have a session");
         };
         let at_site = self.sites.get_mut(site);
         at_site.engaged += 1;

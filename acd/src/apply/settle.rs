@@ -71,7 +71,7 @@ impl Centre {
                     self.contacts.get(contact).channel.medium(),
                     &self.agents.get(agent).load
                 ),
-                "nothing is offered above capacity"
+                "offers must not exceed an agent's capacity"
             );
             self.offer(contact, choice);
             self.refresh(agent, false);
@@ -135,7 +135,7 @@ impl Centre {
         let agent = self.agents.get(slot);
         let site = match agent.session {
             Some(session) => session.site,
-            None => unreachable!("only agents with a session have a class"),
+            None => unreachable!("an agent in a routing class must have a session"),
         };
         let local_only = self.sites.get(site).is_local_only(self.version);
         SupplyKey::of(agent, site, local_only, &self.queues, &self.skills)

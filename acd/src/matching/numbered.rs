@@ -25,7 +25,7 @@ impl<T> ClassSlab<T> {
     pub(super) fn get(&self, number: u32) -> &T {
         match &self.places[number as usize] {
             Some(item) => item,
-            None => unreachable!("a class that is gone is referred to"),
+            None => unreachable!("a referenced routing class must exist"),
         }
     }
 
@@ -37,7 +37,7 @@ impl<T> ClassSlab<T> {
     pub(super) fn get_mut(&mut self, number: u32) -> &mut T {
         match &mut self.places[number as usize] {
             Some(item) => item,
-            None => unreachable!("a class that is gone is referred to"),
+            None => unreachable!("a referenced routing class must exist"),
         }
     }
 
@@ -58,7 +58,7 @@ impl<T> ClassSlab<T> {
     /// Panics like [`ClassSlab::get`].
     pub(super) fn remove(&mut self, number: u32) -> T {
         let Some(item) = self.places[number as usize].take() else {
-            unreachable!("a class that is gone is referred to");
+            unreachable!("a referenced routing class must exist");
         };
         self.vacant.push(number);
         item

@@ -108,7 +108,7 @@ impl<K: Hashed + Clone, V: Clone + Default> Counted<K, V> {
     /// Returns the value at `position`.
     pub(crate) fn at(&mut self, position: u32) -> &mut V {
         let Some((_, value)) = self.rows.get_mut(u64::from(position)) else {
-            unreachable!("positions are those of rows, and none is forgotten");
+            unreachable!("every position must refer to an existing row");
         };
         value
     }

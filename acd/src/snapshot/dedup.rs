@@ -59,7 +59,7 @@ impl Stored<v1::FirstAnswer> for AnsweredRequest {
                 | Reply::LoggedIn { .. }
                 | Reply::Verdicts(_)
                 | Reply::Checkpoint { .. },
-            ) => unreachable!("administration gets no other answers"),
+            ) => unreachable!("administrative commands produce no other replies"),
             Err(rejection) => wire::Answer::Refused(wire::Refused {
                 code: rejection.code().into(),
                 message: rejection.to_string(),

@@ -223,7 +223,7 @@ impl Centre {
         } = self;
         debug_assert!(
             touched.is_empty() && to_match.is_empty() && to_finish.is_empty() && !forget_classes,
-            "a snapshot is taken between entries"
+            "a snapshot must be taken between log entries"
         );
         let (closed, requests) = if mutated!(self, MemoryNotInSnapshot) {
             (Chunks::default(), Vec::new())

@@ -452,7 +452,7 @@ impl PartialSnapshot {
                 limit("open lines", centre.open_lines.len(), limits::OPEN_LINES_MAX)?;
                 position
             }
-            Item::Trailer(_) => unreachable!("taken care of above"),
+            Item::Trailer(_) => unreachable!("the trailer is handled above"),
         };
         self.advance(position)
     }

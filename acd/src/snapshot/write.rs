@@ -171,7 +171,7 @@ impl<'a> Writer<'a> {
         let item = v1::SnapshotItem { item: Some(item) };
         debug_assert!(
             item.encoded_len() <= limits::SNAPSHOT_ITEM_BYTES_MAX,
-            "it will not be read back"
+            "a snapshot item must not exceed the reader's size limit"
         );
         let framed = item.encode_length_delimited_to_vec();
         if self.chunk.len() + framed.len() > CHUNK_BYTES && !self.chunk.is_empty() {

@@ -22,7 +22,7 @@ pub trait Parsed: Sized {
 }
 
 const SLUG_FORM: &str =
-    "at most 63 of a-z, 0-9, '.', '_' and '-', beginning with a letter or digit";
+    "up to 63 characters from a-z, 0-9, '.', '_' and '-', starting with a letter or digit";
 
 macro_rules! parsed {
     ($form:expr => $($name:ident),*) => {
@@ -41,9 +41,9 @@ macro_rules! parsed {
 }
 parsed!(SLUG_FORM => AgentId, CalendarId, ChoiceId, PrincipalId, QueueId, SiteId, SkillId, TeamId);
 parsed!("1 to 4 digits" => ChoiceKey);
-parsed!("the short name of a language, such as \"uk\" or \"pt-BR\"" => Language);
+parsed!("a language code, such as \"uk\" or \"pt-BR\"" => Language);
 parsed!("1 to 200 bytes without control characters" => Label);
-parsed!("1 to 64 of A-Z, a-z, 0-9, '.', '_', '-', '+', '*' and '#'" => PhoneName);
+parsed!("1 to 64 characters from A-Z, a-z, 0-9, '.', '_', '-', '+', '*' and '#'" => PhoneName);
 
 /// An id or a label.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -105,13 +105,13 @@ impl Word for Strategy {
 }
 
 impl Word for PastFor {
-    const KIND: &'static str = "group of agents";
+    const KIND: &'static str = "agent group";
     const WORDS: &'static [(&'static str, Self)] =
         &[("queue", Self::Queue), ("everybody", Self::Everybody), ("nobody", Self::Nobody)];
 }
 
 impl Word for Role {
-    const KIND: &'static str = "role that is given by hand";
+    const KIND: &'static str = "assignable role";
     /// Excludes `node` and `agent`, which are implied by membership and by the roster.
     const WORDS: &'static [(&'static str, Self)] = &[
         ("viewer", Self::Viewer),

@@ -24,48 +24,48 @@ use crate::values::parse_reason;
 
 pub(crate) use list::{UNSERVED_PREFIX, unserved_message};
 
-/// What to do with alarms.
+/// Alarm subcommands.
 #[derive(Debug, Subcommand)]
 pub enum AlarmVerb {
-    /// Lists alarms, and who has acknowledged them.
+    /// List alarms and who acknowledged them.
     List(ReadArgs),
-    /// Acknowledges an alarm, until its condition ends.
+    /// Acknowledge an alarm until it clears.
     #[command(visible_alias = "ack")]
     Acknowledge(AcknowledgeArgs),
-    /// Shelves an alarm for a while: it is listed last, and need not be looked at.
+    /// Shelve an alarm temporarily: it is listed last and marked as needing no attention.
     Shelve(ShelveArgs),
-    /// Ends the shelving of an alarm.
+    /// Unshelve an alarm.
     Unshelve(AlarmArgs),
 }
 
-/// Which alarm.
+/// Alarm selection.
 #[derive(Debug, Args)]
 pub struct AlarmArgs {
-    /// The alarm, as `alarm list` has it: `site-lost:lviv`.
+    /// Alarm id as shown by `alarm list`, such as `site-lost:lviv`.
     #[arg(value_name = "ALARM", value_parser = parse_alarm)]
     pub alarm: AlarmId,
-    /// Why, for the audit trail: 1 to 200 bytes.
+    /// Reason to record in the audit log: 1 to 200 bytes.
     #[arg(long, value_name = "TEXT", value_parser = parse_reason)]
     pub reason: Option<Label>,
 }
 
-/// Which alarm, and what the next shift should know.
+/// Alarm to acknowledge, with a handover note.
 #[derive(Debug, Args)]
 pub struct AcknowledgeArgs {
-    /// The alarm, as `alarm list` has it: `site-lost:lviv`.
+    /// Alarm id as shown by `alarm list`, such as `site-lost:lviv`.
     #[arg(value_name = "ALARM", value_parser = parse_alarm)]
     pub alarm: AlarmId,
-    /// A note for the next shift, which the audit trail keeps, too: 1 to 200 bytes.
+    /// Handover note for the next shift, also recorded in the audit log: 1 to 200 bytes.
     #[arg(long, alias = "reason", value_name = "TEXT", value_parser = parse_reason)]
     pub note: Option<Label>,
 }
 
-/// Which alarm, and for how long.
+/// Alarm to shelve, with a duration.
 #[derive(Debug, Args)]
 pub struct ShelveArgs {
     #[command(flatten)]
     pub alarm: AlarmArgs,
-    /// For how long, 1m to 7d, or until when: 18:00, 'tomorrow 8:00', 2027-02-01T12:00.
+    /// Duration (1m to 7d) or end time (18:00, 'tomorrow 8:00', 2027-02-01T12:00).
     #[arg(
         long = "for",
         visible_alias = "until",

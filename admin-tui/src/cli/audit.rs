@@ -38,35 +38,35 @@ use crate::terminal::Terminal;
 const PAGE_SIZE: u32 = 1_000;
 const DAY_MS: u64 = 86_400_000;
 
-/// What to do with the audit trail.
+/// Audit log subcommands.
 #[derive(Debug, Subcommand)]
 pub enum AuditVerb {
-    /// Lists the audit trail: who did what, when and why, and the outcome; the oldest first.
+    /// List audit entries, oldest first: principal, action, time, reason and outcome.
     List(AuditListArgs),
-    /// Copies the whole audit trail into a file, and checks that no act is missing.
+    /// Export the entire audit log to a file, and check that no entries are missing.
     Export(AuditExportArgs),
-    /// Verifies the hash chain of an exported audit log, and prints its last hash. Needs no cluster.
+    /// Verify the hash chain of an exported audit log and print its last hash. Works offline.
     Verify(AuditVerifyArgs),
-    /// Takes back all that an act did, such as a move of several agents.
+    /// Undo all changes made by an action, such as a move of several agents.
     Undo(AuditUndoArgs),
 }
 
 /// Arguments of `quorumcall audit list`.
 #[derive(Debug, Args)]
 pub struct AuditListArgs {
-    /// How far back, by the cluster's time.
+    /// How far back to list, in cluster time.
     #[arg(long, value_name = "DURATION", value_parser = parse_since, default_value = "24h")]
     pub since: u64,
-    /// Only what this principal did.
+    /// Only actions by this principal.
     #[arg(long, value_name = "PRINCIPAL", value_parser = parse_principal)]
     pub principal: Option<PrincipalId>,
-    /// Only the acts of this request: its id, or the beginning of it.
+    /// Only entries with this request id or id prefix.
     #[arg(long, value_name = "ID", value_parser = parse_request)]
     pub request: Option<String>,
-    /// Shows at most this number of acts, the latest ones.
+    /// Maximum number of entries to show, keeping the most recent.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=100_000), default_value = "1000")]
     pub last: u32,
-    /// How to read.
+    /// Read options.
     #[command(flatten)]
     pub read: ReadArgs,
 }
@@ -468,11 +468,11 @@ impl Printable for Trail {
         let mut table = Table::new([
             left("TIME"),
             left("PRINCIPAL"),
-            left("ACT"),
+            left("ACTION"),
             left("OUTCOME"),
             left("REASON"),
             whole("UNDO"),
-            whole("CAME BY").wrappable(),
+            whole("ORIGIN").wrappable(),
             whole("CHANGES").wrappable(),
         ]);
         for act in &self.acts {
@@ -495,7 +495,7 @@ impl Printable for Trail {
                 details.join(", "),
             ]);
         }
-        let mut text = table.text("no acts");
+        let mut text = table.text("no audit entries");
         if let Some(warning) = crate::output::may_lack(self.incomplete) {
             text += warning;
             text.push('\n');

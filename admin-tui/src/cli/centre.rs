@@ -13,23 +13,24 @@ pub(crate) const STANDARD_INPUT: &str = "-";
 /// Arguments of `quorumcall apply`.
 #[derive(Debug, Args)]
 pub struct ApplyArgs {
-    /// The contact centre as a file: docs/centre-file.md; `-`: standard input.
+    /// Contact centre configuration file (see docs/centre-file.md); `-` is standard input.
     #[arg(short, long, value_name = "FILE")]
     pub file: PathBuf,
-    /// Also removes what the file does not name: agents, principals, queues, calendars, skills and
-    /// sites. What is in use stays, and is named.
+    /// Also remove agents, principals, queues, calendars, skills and sites that are not in the
+    /// file. Objects in use are kept and listed.
     #[arg(long)]
     pub prune: bool,
-    /// Changes without asking. Not enough if --prune removes more than half of the objects of a kind.
+    /// Apply without confirmation. Not sufficient if --prune would remove more than half of the
+    /// objects of one kind.
     #[arg(long)]
     pub yes: bool,
-    /// Confirms a plan that removes exactly this number of objects.
+    /// Confirm a plan that removes exactly this many objects.
     #[arg(long, value_name = "NUMBER", requires = "prune")]
     pub removes: Option<usize>,
-    /// Shows what would change, as `diff` does, and changes nothing.
+    /// Show the changes, like `diff`, without applying them.
     #[arg(long, conflicts_with = "yes")]
     pub dry_run: bool,
-    /// Why, for the audit trail: 1 to 200 bytes.
+    /// Reason to record in the audit log: 1 to 200 bytes.
     #[arg(long, value_name = "TEXT", value_parser = parse_reason)]
     pub reason: Option<Label>,
 }
@@ -37,13 +38,13 @@ pub struct ApplyArgs {
 /// Arguments of `quorumcall diff`.
 #[derive(Debug, Args)]
 pub struct DiffArgs {
-    /// The contact centre as a file: docs/centre-file.md; `-`: standard input.
+    /// Contact centre configuration file (see docs/centre-file.md); `-` is standard input.
     #[arg(short, long, value_name = "FILE")]
     pub file: PathBuf,
-    /// Also shows as removed what the file does not name.
+    /// Also show objects that are not in the file as removed.
     #[arg(long)]
     pub prune: bool,
-    /// Fails (exit code 1) if the centre is not as the file says.
+    /// Exit with code 1 if the live configuration differs from the file.
     #[arg(long)]
     pub check: bool,
 }

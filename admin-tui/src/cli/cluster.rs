@@ -14,29 +14,31 @@ use crate::options::{Options, ReadArgs};
 use crate::output::print;
 use crate::terminal::Terminal;
 
-/// What to do with the cluster.
+/// Cluster subcommands.
 #[derive(Debug, Subcommand)]
 pub enum ClusterVerb {
-    /// Shows the leader, the progress of each node, and the state of the sites.
+    /// Show the leader, each node's replication progress and the state of each site.
     Status(ReadArgs),
-    /// Makes a join token for one node, and prints only the token.
+    /// Create a join token for one node, and print only the token.
     ///
-    /// On the new machine run `quorumcall node join --token TOKEN --listen HOST:PORT --data DIR`.
-    /// The cluster keeps only a hash of the token.
+    /// On the new machine, run `quorumcall node join --token TOKEN --listen HOST:PORT --data DIR`.
+    /// The cluster stores only a hash of the token.
     JoinToken(JoinTokenArgs),
-    /// Lists join tokens: open ones, and those that ended recently.
+    /// List active and recently ended join tokens.
     Tokens(ReadArgs),
-    /// Revokes a join token that was not used.
+    /// Revoke an unused join token.
     RevokeToken(RevokeTokenArgs),
-    /// Lets another node lead, after showing what that means.
+    /// Transfer leadership to another node, after previewing the impact.
     ///
-    /// On a terminal you are asked first; elsewhere --yes is needed. The leader refuses if that node
-    /// cannot lead just now, and says why.
+    /// Prompts for confirmation on a terminal; otherwise requires --yes. If the target node cannot
+    /// become leader now, the transfer is rejected with the reason.
     TransferLeader(TransferLeaderArgs),
-    /// Ends a rolling upgrade, after showing what each node knows: new rules are in force from then on.
+    /// Finalise a rolling upgrade: show the feature level that each node supports, then activate
+    /// the new level.
     ///
-    /// On a terminal you are asked first; elsewhere --yes and --reason are needed. Refused while the
-    /// program of any node does not know the rules. There is no way back: an older program stops.
+    /// Prompts for confirmation on a terminal; otherwise requires --yes and --reason. Rejected
+    /// until every node supports the new feature level. This is irreversible: nodes running an
+    /// older release will stop.
     FinalizeUpgrade(FinalizeUpgradeArgs),
 }
 

@@ -11,16 +11,16 @@ use crate::options::{Options, Output};
 use crate::terminal::Terminal;
 use crate::values::parse_reason;
 
-/// Whether a plan may be carried out, and why it is.
+/// Confirmation and audit reason options.
 #[derive(Debug, Args)]
 pub struct Consent {
-    /// Why, for the audit trail: 1 to 200 bytes.
+    /// Reason to record in the audit log: 1 to 200 bytes.
     #[arg(long, value_name = "TEXT", value_parser = parse_reason)]
     pub reason: Option<Label>,
-    /// Does not ask for confirmation.
+    /// Skip the confirmation prompt.
     #[arg(long)]
     pub yes: bool,
-    /// Shows the plan and changes nothing.
+    /// Show the plan without making changes.
     #[arg(long, conflicts_with = "yes")]
     pub dry_run: bool,
 }

@@ -35,29 +35,29 @@ const SIMILAR_SEARCH_MAX: usize = 1_000;
 /// How far back to search for similar numbers.
 const SIMILAR_SEARCH_WINDOW: Millis = Millis::days(30);
 
-/// What to do with what is known of a customer.
+/// Customer data subcommands.
 #[derive(Debug, Subcommand)]
 pub enum CustomerVerb {
-    /// Lists the last contacts of a customer.
+    /// List a customer's recent contacts.
     Show(CustomerShowArgs),
-    /// Prints all records of a customer as JSON, to answer a request for access.
+    /// Export all of a customer's records as JSON, for a subject access request.
     Export(CustomerExportArgs),
-    /// Erases all records of a customer until now.
+    /// Erase all existing records of a customer.
     Erase(CustomerEraseArgs),
-    /// Lists erased customers as hashes, for a file outside the cluster.
+    /// Print the erasure list (hashes of erased customers), for storage outside the cluster.
     Erased(CustomerErasedArgs),
 }
 
 /// Arguments of `quorumcall customer show`.
 #[derive(Debug, Args)]
 pub struct CustomerShowArgs {
-    /// The number, as +380441234567, its last digits, or the id that the front end gave.
+    /// Phone number (+380441234567), its last digits, or the customer id assigned by the ingress.
     #[arg(value_name = "CUSTOMER", value_parser = parse_customer)]
     pub customer: String,
-    /// Shows at most this number of contacts, the latest ones.
+    /// Maximum number of contacts to show, keeping the most recent.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=10_000), default_value = "10")]
     pub last: u32,
-    /// How to read.
+    /// Read options.
     #[command(flatten)]
     pub read: ReadArgs,
 }
@@ -65,10 +65,10 @@ pub struct CustomerShowArgs {
 /// Arguments of `quorumcall customer export`.
 #[derive(Debug, Args)]
 pub struct CustomerExportArgs {
-    /// The number, as +380441234567, or the id that the front end gave.
+    /// Phone number (+380441234567), or the customer id assigned by the ingress.
     #[arg(value_name = "CUSTOMER", value_parser = parse_customer)]
     pub customer: String,
-    /// How to read.
+    /// Read options.
     #[command(flatten)]
     pub read: ReadArgs,
 }

@@ -27,10 +27,10 @@ use crate::terminal::Terminal;
 /// Arguments of `quorumcall node promote`, `witness` and `keep`.
 #[derive(Debug, Args)]
 pub struct RoleArgs {
-    /// The node's number.
+    /// Node number.
     #[arg(value_name = "NODE")]
     pub node: u64,
-    /// Whether it may be done, and why.
+    /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
 }
@@ -38,13 +38,13 @@ pub struct RoleArgs {
 /// Arguments of `quorumcall node demote` and `quorumcall node remove`.
 #[derive(Debug, Args)]
 pub struct FewerArgs {
-    /// The node's number.
+    /// Node number.
     #[arg(value_name = "NODE")]
     pub node: u64,
-    /// Allows a plan that leaves fewer voters, or too many of them in one city.
+    /// Allow a plan that reduces the number of voters or concentrates too many at one site.
     #[arg(long)]
     pub fewer: bool,
-    /// Whether it may be done, and why.
+    /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
 }
@@ -245,10 +245,10 @@ impl Plan for NodePlan {
         let mut facts = Facts::default();
         facts
             .fact("node", tr!("node-at-site", node = self.node, site = self.site))
-            .fact("is meant to be", format!("{role} → {then}"))
+            .fact("target role", format!("{role} → {then}"))
             .fact("voters", format!("{} → {}", list(&self.voters), list(&self.voters_then)))
-            .fact("losses now", losses(&self.losses))
-            .fact("losses then", losses(&self.losses_then))
+            .fact("tolerance now", losses(&self.losses))
+            .fact("tolerance after", losses(&self.losses_then))
             .fact("revision", self.revision.to_string());
         if self.ends_sessions {
             let people = tr!("node-change-agents-warning");

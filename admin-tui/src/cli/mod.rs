@@ -81,78 +81,78 @@ pub use transfer::TransferLeaderArgs;
 pub use upgrade::FinalizeUpgradeArgs;
 pub use webhook::WebhookVerb;
 
-/// A line of the command line that asks a cluster or keeps what is needed to ask one. The console takes
-/// these, too.
+/// Client commands, which query a cluster or manage connection settings. The console accepts them
+/// too.
 #[derive(Debug, Parser)]
 #[command(name = "quorumcall", version, arg_required_else_help = true)]
 pub struct Cli {
-    /// Whom to ask, and how to answer.
+    /// Connection and output options.
     #[command(flatten)]
     pub options: Options,
-    /// What to do.
+    /// Subcommand to run.
     #[command(subcommand)]
     pub command: Command,
 }
 
-/// What to do.
+/// Subcommand to run.
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// The cluster as a whole.
+    /// Manage the cluster.
     #[command(subcommand)]
     Cluster(ClusterVerb),
-    /// Cities.
+    /// Manage sites.
     #[command(subcommand)]
     Site(SiteVerb),
-    /// Members of the cluster, one process each.
+    /// Manage cluster nodes.
     #[command(subcommand)]
     Node(NodeVerb),
-    /// Where contacts wait.
+    /// Manage queues.
     #[command(subcommand)]
     Queue(QueueVerb),
-    /// People who take contacts.
+    /// Manage agents.
     #[command(subcommand)]
     Agent(AgentVerb),
-    /// Calls, chats, e-mails, messages and callbacks.
+    /// Manage calls, chats, e-mails, messages and callbacks.
     #[command(subcommand)]
     Contact(ContactVerb),
-    /// Recorded conversations.
+    /// Access call recordings.
     #[command(subcommand)]
     Recording(RecordingVerb),
-    /// Current alarms.
+    /// List, acknowledge and shelve alarms.
     #[command(subcommand)]
     Alarm(AlarmVerb),
-    /// The audit trail: who changed what, and why.
+    /// Inspect and export the audit log, and undo changes.
     #[command(subcommand)]
     Audit(AuditVerb),
-    /// Finds contacts, agents, queues, cities and codes by what somebody remembers of them.
+    /// Search contacts, agents, queues, sites and codes by number, name or time.
     Find(FindArgs),
-    /// Reports by queue, agent and city, and the contacts behind them.
+    /// Run reports by queue, agent or site, and list the underlying contacts.
     #[command(subcommand)]
     Report(ReportVerb),
-    /// Records of a customer: show, export, erase.
+    /// Show, export or erase a customer's records.
     #[command(subcommand)]
     Customer(CustomerVerb),
-    /// Backups: the whole cluster in one file.
+    /// Manage single-file backups of the cluster.
     #[command(subcommand)]
     Snapshot(SnapshotVerb),
-    /// Certificates, keys and passwords of people and programs.
+    /// Manage certificates, keys and passwords of users and clients.
     #[command(subcommand)]
     Identity(IdentityVerb),
-    /// Events sent to your programs over HTTP.
+    /// Manage webhooks, which deliver events over HTTP.
     #[command(subcommand)]
     Webhook(WebhookVerb),
-    /// Drills: rehearse the loss of a city.
+    /// Run and review site failure drills.
     #[command(subcommand)]
     Drill(DrillVerb),
-    /// Clusters by name, each with your identity and its nodes.
+    /// Manage contexts: named clusters with their identity and endpoints.
     #[command(subcommand)]
     Context(ContextVerb),
-    /// Changes the contact centre to match a file, after showing the changes.
+    /// Apply a configuration file to the contact centre, after previewing the changes.
     ///
-    /// What the file does not name is left alone, unless --prune is given. On a terminal you are
-    /// asked before anything changes; elsewhere --yes is needed.
+    /// Objects that are not in the file are kept unless --prune is given. Prompts for confirmation
+    /// on a terminal; otherwise requires --yes.
     Apply(ApplyArgs),
-    /// Shows what `apply` would change, and changes nothing.
+    /// Show the changes that `apply` would make.
     Diff(DiffArgs),
 }
 

@@ -23,34 +23,35 @@ use crate::options::{Options, ReadArgs};
 use crate::output::{Facts, Freshness, Printable, print};
 use crate::terminal::Terminal;
 
-/// What to do with nodes.
+/// Node subcommands.
 #[derive(Debug, Subcommand)]
 pub enum NodeVerb {
-    /// Lists the members of the cluster by number.
+    /// List cluster nodes by number.
     List(ReadArgs),
-    /// Shows a member.
+    /// Show a node's details.
     Show(NodeShowArgs),
-    /// Waits until the next machine can be restarted safely: nodes have caught up, votes are settled, and sites are in
-    /// service.
+    /// Wait until it is safe to restart the next machine: nodes have caught up, voter changes are
+    /// complete and sites are in service.
     Wait(NodeWaitArgs),
-    /// Lets a node vote, as soon as it has caught up and there is room for its vote.
+    /// Promote a node to voter, once it has caught up and a voter slot is available.
     Promote(RoleArgs),
-    /// Takes a node's vote; it goes on as a learner.
+    /// Demote a voter to learner.
     Demote(FewerArgs),
-    /// Makes a node a witness: it votes, hands the leadership over when it can, and accepts no
-    /// agents or front ends.
+    /// Make a node a witness: it votes, transfers leadership away when possible, and accepts no
+    /// agents or ingresses.
     Witness(RoleArgs),
-    /// Retires a node: it accepts no agents or front ends from now on, loses its vote, and is
-    /// removed.
+    /// Retire a node: it stops accepting agents and ingresses, loses its vote, and is removed from
+    /// the cluster.
     ///
-    /// Its number is never used again; its machine can join again with an empty folder.
+    /// The node number is never reused; the machine can rejoin with an empty data directory.
     Remove(FewerArgs),
-    /// Cancels the retirement of a node while it is still a member.
+    /// Cancel the retirement of a node that is still a member.
     #[command(visible_alias = "cancel-remove")]
     Keep(RoleArgs),
-    /// Moves a node to another address or port: the others reach it there as soon as it answers.
+    /// Change a node's address or port. Peers switch to the new address as soon as the node
+    /// responds there.
     Address(NodeAddressArgs),
-    /// Islands: a city that is cut off from the majority serves its own callers.
+    /// Manage island mode, in which a partitioned site serves its own callers.
     #[command(subcommand)]
     Island(IslandVerb),
 }
@@ -58,10 +59,10 @@ pub enum NodeVerb {
 /// Arguments of `quorumcall node show`.
 #[derive(Debug, Args)]
 pub struct NodeShowArgs {
-    /// The node's number.
+    /// Node number.
     #[arg(value_name = "NODE")]
     pub node: u64,
-    /// How to read.
+    /// Read options.
     #[command(flatten)]
     pub read: ReadArgs,
 }
@@ -69,7 +70,7 @@ pub struct NodeShowArgs {
 /// Arguments of `quorumcall node wait`.
 #[derive(Debug, Args)]
 pub struct NodeWaitArgs {
-    /// The node that was restarted. Default: all are waited for.
+    /// Node that was restarted. Default: wait for all nodes.
     #[arg(value_name = "NODE")]
     pub node: Option<u64>,
     #[command(flatten)]
@@ -195,11 +196,11 @@ impl Printable for NodeDetails {
             .fact("state", fixed(node.state))
             .fact("applied", number(node.applied))
             .fact("lag", number(node.lag))
-            .fact("heard", text(node.last_seen_text()))
+            .fact("last seen", text(node.last_seen_text()))
             .fact("round trip", text(node.round_trip_text()))
             .fact("clock offset", text(node.clock_text()))
-            .fact("program", text(node.version_text()))
-            .fact("rules known", number(node.rules_known.map(u64::from)))
+            .fact("version", text(node.version_text()))
+            .fact("supported level", number(node.rules_known.map(u64::from)))
             .fact("disk free", text(node.disk_text()))
             .fact("certificate", text(node.certificate_text(self.freshness.now_ms)));
         let fetching = NodeRow::fetching(slice::from_ref(node));

@@ -14,26 +14,26 @@ use crate::options::Options;
 use crate::output::{Printable, print};
 use crate::values::{parse_contact, parse_phone, parse_reason, parse_site};
 
-/// What to do with recordings.
+/// Recording subcommands.
 #[derive(Debug, Subcommand)]
 pub enum RecordingVerb {
-    /// Plays the recording of a contact to a phone.
+    /// Play a contact's recording on a phone.
     Play(RecordingPlayArgs),
 }
 
 /// Arguments of `quorumcall recording play`.
 #[derive(Debug, Args)]
 pub struct RecordingPlayArgs {
-    /// The contact, live or long closed.
+    /// Contact id (live or closed).
     #[arg(value_name = "CONTACT", value_parser = parse_contact)]
     pub contact: ContactId,
-    /// The phone to listen at: its name at the PBX of its site, or a number with `+`.
+    /// Phone to ring: its name on the site's PBX, or a number starting with `+`.
     #[arg(long, value_name = "PHONE", value_parser = parse_phone)]
     pub phone: PhoneName,
-    /// The site of that phone. Default: where the recording is.
+    /// Site of the phone. Default: the site that stores the recording.
     #[arg(long, value_name = "SITE", value_parser = parse_site)]
     pub site: Option<SiteId>,
-    /// Why, for the audit trail: 1 to 200 bytes.
+    /// Reason to record in the audit log: 1 to 200 bytes.
     #[arg(long, value_name = "TEXT", value_parser = parse_reason)]
     pub reason: Label,
 }

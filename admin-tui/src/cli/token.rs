@@ -32,25 +32,26 @@ use crate::values::{parse_reason, parse_role, parse_site, parse_ttl};
 /// Arguments of `quorumcall cluster join-token`.
 #[derive(Debug, Args)]
 pub struct JoinTokenArgs {
-    /// The node's city; created when it joins, if it does not exist.
+    /// Site of the new node; created when the node joins, if it does not exist.
     #[arg(long, value_name = "SITE", value_parser = parse_site)]
     #[arg(required_unless_present = "replaces")]
     pub site: Option<SiteId>,
-    /// What the node will be: voter, learner, or witness (votes, and has no agents).
+    /// Role of the new node: voter, learner or witness (votes but serves no agents).
     ///
     /// Default: voter, or the role of the replaced node.
     #[arg(long, value_name = "ROLE", value_parser = parse_role)]
     pub role: Option<NodeRole>,
-    /// Replaces a lost node: the new one takes over its site, role and vote, and may use its address.
+    /// Lost node to replace. The new node takes over its site, role and vote, and may reuse its
+    /// address.
     #[arg(long, value_name = "NODE")]
     pub replaces: Option<u64>,
-    /// How long the token is valid: 1s to 7d.
+    /// Token lifetime: 1s to 7d.
     #[arg(long, value_name = "DURATION", value_parser = parse_ttl, default_value = "1h")]
     pub ttl: Millis,
-    /// Why, for the audit trail: 1 to 200 bytes.
+    /// Reason to record in the audit log: 1 to 200 bytes.
     #[arg(long, value_name = "TEXT", value_parser = parse_reason)]
     pub reason: Option<Label>,
-    /// Shows what the token would permit, and makes none.
+    /// Show what the token would permit, without creating it.
     #[arg(long)]
     pub dry_run: bool,
 }
@@ -58,13 +59,13 @@ pub struct JoinTokenArgs {
 /// Arguments of `quorumcall cluster revoke-token`.
 #[derive(Debug, Args)]
 pub struct RevokeTokenArgs {
-    /// Its number, as `quorumcall cluster tokens` shows it.
+    /// Token number, as shown by `quorumcall cluster tokens`.
     #[arg(value_name = "TOKEN")]
     pub token: u64,
-    /// Why, for the audit trail: 1 to 200 bytes.
+    /// Reason to record in the audit log: 1 to 200 bytes.
     #[arg(long, value_name = "TEXT", value_parser = parse_reason)]
     pub reason: Option<Label>,
-    /// Shows the token, and leaves it as it is.
+    /// Show the token without revoking it.
     #[arg(long)]
     pub dry_run: bool,
 }
@@ -108,9 +109,9 @@ impl Printable for Planned {
         let mut facts = Facts::default();
         facts
             .fact("plan", tr!("token-plan", role, site))
-            .fact("good for", duration(self.ttl_ms))
-            .fact("asks at", self.addresses.join(", "))
-            .fact("losses then", losses(&self.losses_then));
+            .fact("valid for", duration(self.ttl_ms))
+            .fact("joins via", self.addresses.join(", "))
+            .fact("tolerance after", losses(&self.losses_then));
         if let Some(node) = self.replaces {
             facts.fact("replacement", replacement_effect(node));
         }

@@ -22,14 +22,14 @@ use crate::values::parse_site;
 /// Arguments of `quorumcall cluster transfer-leader`.
 #[derive(Debug, Args)]
 pub struct TransferLeaderArgs {
-    /// The node that should lead. Default: another node than now, in the city with the highest
-    /// leader priority.
+    /// Node to make leader. Default: a node other than the current leader, at the site with the
+    /// highest leader priority.
     #[arg(long, value_name = "NODE", conflicts_with = "to_site")]
     pub to: Option<u64>,
-    /// The city that should have the leader.
+    /// Site to transfer leadership to.
     #[arg(long, value_name = "SITE", value_parser = parse_site)]
     pub to_site: Option<SiteId>,
-    /// Whether, and why.
+    /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
 }

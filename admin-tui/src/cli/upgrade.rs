@@ -21,7 +21,7 @@ use crate::terminal::Terminal;
 /// Arguments of `quorumcall cluster finalize-upgrade`.
 #[derive(Debug, Args)]
 pub struct FinalizeUpgradeArgs {
-    /// Whether it may be done, and why.
+    /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
 }
@@ -76,7 +76,7 @@ impl Plan for UpgradePlan {
             left("SITE"),
             left("STATE"),
             left("VERSION"),
-            right("RULES"),
+            right("LEVEL"),
         ]);
         for node in &self.nodes {
             table.row([

@@ -90,7 +90,7 @@ impl Listing<'_> {
             skipped: place.at,
             total: 0,
             row: Box::new(|_| Vec::new()),
-            nothing: "reading …",
+            nothing: "loading …",
             order: (0, false),
             orders: &[],
         }

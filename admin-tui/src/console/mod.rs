@@ -94,19 +94,19 @@ use theme::Look;
 /// Arguments of `quorumcall console`.
 #[derive(Clone, Debug, Default, Args)]
 pub struct ConsoleArgs {
-    /// Colours. Default: none if NO_COLOR is set, else blue and orange.
+    /// Colour theme. Default: blue and orange, or no colours if NO_COLOR is set.
     #[arg(long, value_enum)]
     pub theme: Option<Theme>,
-    /// Draws with ASCII only. Default: only if the locale is not UTF-8.
+    /// Use ASCII characters only. This is the default if the locale is not UTF-8.
     #[arg(long)]
     pub ascii: bool,
-    /// Opens the view for a screen on the wall: nothing moves there, and it is read from four metres.
+    /// Open the wall display: a static view that is legible from four metres.
     #[arg(long)]
     pub wall: bool,
-    /// Lines that stay on the first screen, for whoever is new to this cluster.
+    /// Lines of welcome text to show on the wallboard.
     #[arg(skip)]
     pub welcome: Vec<String>,
-    /// Set by the demonstration.
+    /// Set by the demo.
     #[arg(skip)]
     pub demonstration: Option<Demonstration>,
 }

@@ -40,14 +40,14 @@ impl Tone {
     }
 }
 
-/// A set of styles.
+/// Colour theme.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum Theme {
-    /// Blue and orange, which the colour-blind tell apart.
+    /// Blue and orange (colour-blind safe).
     Default,
     /// Blue and red, for a light background.
     Light,
-    /// No colours: bold, dim and reversed only. `NO_COLOR` chooses it.
+    /// No colours: bold, dim and reverse video only. Selected by `NO_COLOR`.
     Mono,
 }
 

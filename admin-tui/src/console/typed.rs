@@ -17,11 +17,11 @@ use crate::codes::explained;
 pub(super) const THEME: &str = "theme";
 /// Console-only commands.
 const CONSOLE_COMMANDS: [(&str, &str); 5] = [
-    (EXPLAIN, "explain CODE: what an error means, and what to do"),
-    (THEME, "theme light: for a light background; others are default and mono"),
-    ("elevate", "elevate 15m REASON: the right to change something, for a while"),
-    ("step-down", "read-only again, before that time is over"),
-    ("quit", "leaves the console"),
+    (EXPLAIN, "explain CODE: describe an error and how to fix it"),
+    (THEME, "theme light: for a light background; also default and mono"),
+    ("elevate", "elevate 15m REASON: request temporary write access"),
+    ("step-down", "drop write access before it expires"),
+    ("quit", "quit the console"),
 ];
 /// Commands that act on the local machine and are not offered in the console.
 pub(super) const LOCAL_COMMANDS: [&str; 2] = ["context", "snapshot restore"];

@@ -98,7 +98,7 @@ impl Asterisk {
             if let Some(config) = Config::read(folder, file)? {
                 asterisk.read_phones(config, kind, caller_id);
             } else if file == "pjsip.conf" {
-                asterisk.notes.push(format!("there is no {file}, so phones are not known"));
+                asterisk.notes.push(format!("{file} not found, so no phones were imported"));
             }
         }
         if let Some(config) = Config::read(folder, "agents.conf")? {
@@ -109,7 +109,7 @@ impl Asterisk {
             let kept =
                 settings.filter(|setting| REALTIME_SOURCES.iter().any(|name| setting.is(name)));
             let note = |setting: &Setting| {
-                format!("{} is kept in a database, which was not read", setting.name)
+                format!("{} is stored in a database, which was not read", setting.name)
             };
             asterisk.notes.extend(kept.map(note));
         }
@@ -126,8 +126,9 @@ impl Asterisk {
                 self.queues.push(Queue::of(section));
             } else {
                 let name = &section.name;
-                self.notes
-                    .push(format!("[{name}] is there twice in queues.conf: the first counts"));
+                self.notes.push(format!(
+                    "[{name}] appears twice in queues.conf: the first definition is used"
+                ));
             }
         }
         self.notes.extend(config.passed_over);

@@ -40,7 +40,7 @@ struct UnmappedSettings {
 }
 
 const NO_AGENTS: &str =
-    "here callers may wait while no agent is logged in, unless the queue is closed";
+    "Quorumcall lets callers wait while no agent is logged in, unless the queue is closed";
 
 /// Settings without an equivalent. The first match wins.
 const UNMAPPED_SETTINGS: [UnmappedSettings; 11] = [
@@ -56,49 +56,49 @@ const UNMAPPED_SETTINGS: [UnmappedSettings; 11] = [
             "reportholdtime",
         ],
         as_here: &["no"],
-        why: "here front ends play music and announcements",
+        why: "in Quorumcall, the ingress plays music and announcements",
     },
     UnmappedSettings {
         settings: &["weight"],
         as_here: &["no"],
-        why: "here agents serve the queue first in which they have the best grade",
+        why: "in Quorumcall, agents first serve the queue in which they have the best grade",
     },
     UnmappedSettings { settings: &["joinempty"], as_here: &["yes"], why: NO_AGENTS },
     UnmappedSettings { settings: &["leavewhenempty"], as_here: &["no"], why: NO_AGENTS },
     UnmappedSettings {
         settings: &["autopause"],
         as_here: &["yes", "all"],
-        why: "here an agent who lets a call ring gets no more until ready again",
+        why: "in Quorumcall, an agent who misses a call gets no more calls until ready again",
     },
     UnmappedSettings {
         settings: &["ringinuse"],
         as_here: &["no"],
-        why: "here an agent has one call at a time",
+        why: "in Quorumcall, an agent handles one call at a time",
     },
     UnmappedSettings {
         settings: &["autofill"],
         as_here: &["yes"],
-        why: "here all free agents get calls at the same time",
+        why: "Quorumcall offers waiting calls to all available agents in parallel",
     },
     UnmappedSettings {
         settings: &["shared_lastcall"],
         as_here: &["yes"],
-        why: "here wrap-up keeps an agent from the calls of all queues",
+        why: "in Quorumcall, wrap-up applies across all of an agent's queues",
     },
     UnmappedSettings {
         settings: &["context"],
         as_here: &["no"],
-        why: "here front ends read the keys that callers press",
+        why: "in Quorumcall, the ingress handles DTMF input",
     },
     UnmappedSettings {
         settings: &["persistentmembers"],
         as_here: &["no"],
-        why: "agents who joined by the dial plan are in Asterisk's own database, which was not read",
+        why: "members added by the dial plan are stored in Asterisk's database, which was not read",
     },
     UnmappedSettings {
         settings: &["*"],
         as_here: &["no", "app"],
-        why: "there is nothing like it here",
+        why: "Quorumcall has no equivalent",
     },
 ];
 
@@ -113,8 +113,9 @@ pub(super) fn write(
     let home = site.map_or(DEFAULT_SITE, SiteId::as_str);
     let mut page = Page::default();
     page.comment(&format!(
-        "A contact centre made from the Asterisk in {}. Comments say what is different here, and what could \
-         not be carried over. Compare it with your cluster, then apply it:",
+        "Generated from the Asterisk configuration in {}. Comments note differences in behaviour \
+         and settings that could not be imported. Compare this file with your cluster, then \
+         apply it:",
         folder.display()
     ));
     page.comment("");
@@ -142,7 +143,7 @@ pub(super) fn write(
     };
     let beside = match site {
         Some(_) => String::new(),
-        None => "the city of this Asterisk; --site gives it another id".into(),
+        None => "the site of this Asterisk; use --site to choose another id".into(),
     };
     page.entry(CentreFile { sites: vec![entry], ..Default::default() }, &[("id", beside)])?;
 
@@ -180,15 +181,15 @@ pub(super) fn write(
         page.entry(CentreFile { agents: vec![entry], ..Default::default() }, &[comment])?;
         for (_, queue) in unserved {
             let most = QUEUES_PER_AGENT_MAX;
-            page.comment(&format!("{queue}: an agent serves at most {most} queues"));
+            page.comment(&format!("{queue}: an agent can serve at most {most} queues"));
         }
-        agent.notes.iter().for_each(|note| page.comment(&format!("{note}: not carried over")));
+        agent.notes.iter().for_each(|note| page.comment(&format!("{note}: not imported")));
     }
 
     let mut phones = asterisk.unassigned_phones().peekable();
     if phones.peek().is_some() {
         page.text.push('\n');
-        page.comment("Phones that are in no queue:");
+        page.comment("Phones that are not in any queue:");
     }
     phones.for_each(|(name, phone)| page.comment(&format!("- {name}: {phone}")));
     Ok(page.text)
@@ -256,10 +257,14 @@ impl Page {
             ..QueueEntry::new(text(id)?.0, label(&queue.name, id)?.0)
         };
         let file = CentreFile { queues: vec![entry], ..Default::default() };
-        self.entry(file, &[("strategy", how), ("percent", "Asterisk has no goal".into())])?;
+        self.entry(
+            file,
+            &[("strategy", how), ("percent", "Asterisk has no target percentage".into())],
+        )?;
         if timeout == 0 {
             self.comment(
-                "timeout = 0: here a phone does not ring for ever, but for `offer_timeout`",
+                "timeout = 0: Quorumcall does not ring indefinitely; it stops after \
+                 `offer_timeout`",
             );
         }
         if let Some(changed) = grades.changed() {
@@ -267,8 +272,8 @@ impl Page {
         }
         if queue.members.is_empty() {
             self.comment(
-                "It has no members in queues.conf. Who joins by the dial plan (AddQueueMember) is not \
-                 known: name the queue in `queues` of its agents",
+                "No members in queues.conf. Members added by the dial plan (AddQueueMember) \
+                 cannot be imported: add this queue to those agents' `queues`",
             );
         }
         describe_unmapped(&queue.settings).iter().for_each(|difference| self.comment(difference));
@@ -278,28 +283,31 @@ impl Page {
 
 /// Returns the closest strategy and a note on how it differs from Asterisk's.
 fn strategy(queue: &Queue) -> (Strategy, String) {
-    const ALL: &str = "ringall: all phones ring at once, here one after the other";
+    const ALL: &str = "ringall: Quorumcall rings one phone at a time, not all at once";
     let written = queue.strategy.as_deref().unwrap_or("ringall");
     let (strategy, how) = match written {
         "ringall" => (Strategy::LongestIdle, ALL.to_owned()),
         "leastrecent" => (Strategy::LongestIdle, written.into()),
         "fewestcalls" => {
-            let how = "fewestcalls: here the share of time with calls counts, not their number";
+            let how = "fewestcalls: Quorumcall compares occupancy, not call counts";
             (Strategy::LeastOccupied, how.into())
         }
-        "random" | "wrandom" => (Strategy::RoundRobin, format!("{written}: here in turn")),
+        "random" | "wrandom" => {
+            (Strategy::RoundRobin, format!("{written}: replaced by round robin"))
+        }
         "rrmemory" | "roundrobin" | "rrordered" => (Strategy::RoundRobin, written.into()),
         "linear" => {
-            let how = "linear: here grades say who is called first, as penalties do";
+            let how = "linear: Quorumcall orders agents by grade, similar to penalties";
             (Strategy::LongestIdle, how.into())
         }
-        unknown => {
-            (Strategy::LongestIdle, format!("{} is unknown, so {ALL}", truncate_value(unknown)))
-        }
+        unknown => (
+            Strategy::LongestIdle,
+            format!("{} is unknown; falling back to {ALL}", truncate_value(unknown)),
+        ),
     };
     let how = match &queue.strategy_written {
         Some(last) => {
-            format!("{how} ({} never counted: Asterisk takes the first)", truncate_value(last))
+            format!("{how} ({} was ignored: Asterisk uses the first value)", truncate_value(last))
         }
         None => how,
     };
@@ -334,17 +342,14 @@ fn phone(asterisk: &Asterisk, agent: &Agent) -> (Option<PhoneEntry>, (&'static s
         agent.interfaces.iter().map(|name| truncate_value(name)).collect::<Vec<_>>().join(", ");
     let Some(phone) = &agent.phone else {
         let why = match called.is_empty() {
-            true => "logs in at any phone".into(),
-            false => format!("no phone of pjsip.conf, called by {called}"),
+            true => "can log in at any phone".into(),
+            false => format!("not a phone in pjsip.conf; dialled as {called}"),
         };
         return (None, ("id", why));
     };
     let Ok(name) = text(phone) else {
-        let why = format!(
-            "phone PJSIP/{} needs another name: {}",
-            truncate_value(phone),
-            PhoneName::FORM
-        );
+        let why =
+            format!("phone PJSIP/{} must be renamed: {}", truncate_value(phone), PhoneName::FORM);
         return (None, ("id", why));
     };
     let mut comments = Vec::new();
@@ -355,7 +360,7 @@ fn phone(asterisk: &Asterisk, agent: &Agent) -> (Option<PhoneEntry>, (&'static s
         comments.push("not in pjsip.conf".to_owned());
     }
     if !called.is_empty() && called != format!("PJSIP/{phone}") {
-        comments.push(format!("called by {called}"));
+        comments.push(format!("dialled as {called}"));
     }
     (Some(PhoneEntry { name, site: None }), ("phone", comments.join(", ")))
 }
@@ -383,10 +388,11 @@ impl Grades {
 
     /// Returns a comment describing the mapping if it is by rank.
     fn changed(&self) -> Option<String> {
-        let pair = |penalty: &u32| format!("{penalty} is {}", self.grade_for_penalty(*penalty));
+        let pair =
+            |penalty: &u32| format!("{penalty} becomes {}", self.grade_for_penalty(*penalty));
         let pairs: Vec<_> = self.ranked.iter().take(2 * GRADE_MAX as usize).map(pair).collect();
         (!pairs.is_empty())
-            .then(|| format!("Grades by the order of penalties: {}", pairs.join(", ")))
+            .then(|| format!("Penalties mapped to grades, in order: {}", pairs.join(", ")))
     }
 }
 

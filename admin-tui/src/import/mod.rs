@@ -28,29 +28,30 @@ use crate::values::parse_site;
 use asterisk::Asterisk;
 use config::ConfigError;
 
-/// What a contact centre is made from.
+/// Import sources.
 #[derive(Debug, Subcommand)]
 pub enum ImportVerb {
-    /// Makes a centre.toml from the queues, agents and phones of an Asterisk.
+    /// Generate a centre.toml from Asterisk's queues, agents and phones.
     ///
-    /// It reads `queues.conf`, `agents.conf` and `pjsip.conf` with all that they include, runs
-    /// nothing, and asks no cluster. Comments in the file say what could not be carried over.
+    /// Reads `queues.conf`, `agents.conf`, `pjsip.conf` and the files they include. Executes
+    /// nothing and does not contact a cluster. Comments in the output note what could not be
+    /// imported.
     Asterisk(AsteriskArgs),
 }
 
 /// Arguments of `quorumcall import asterisk`.
 #[derive(Debug, Args)]
 pub struct AsteriskArgs {
-    /// The folder of its configuration, usually /etc/asterisk.
+    /// Asterisk configuration directory, usually /etc/asterisk.
     #[arg(value_name = "DIR")]
     pub folder: PathBuf,
-    /// The city of this Asterisk, where its agents belong. Default: main.
+    /// Site of this Asterisk and its agents. Default: main.
     #[arg(long, value_name = "SITE", value_parser = parse_site)]
     pub site: Option<SiteId>,
-    /// Writes the centre.toml into this file instead of printing it.
+    /// File to write the centre.toml to, instead of standard output.
     #[arg(long, value_name = "FILE")]
     pub out: Option<PathBuf>,
-    /// Replaces the file if it exists.
+    /// Overwrite the file if it exists.
     #[arg(long, requires = "out")]
     pub force: bool,
 }

@@ -13,7 +13,7 @@ use super::text::without_escapes;
 
 const TIME_FORMAT: &str = "%Y-%m-%d %H:%M:%S";
 /// Document comment for a workbook with incomplete data.
-const INCOMPLETE: &str = "Incomplete: the node that answered lacks some records.";
+const INCOMPLETE: &str = "Incomplete: the responding node is missing some records.";
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Cell {
@@ -71,15 +71,15 @@ pub(crate) struct Sheet {
     pub incomplete: bool,
 }
 
-/// What stands between the fields of a CSV file.
+/// CSV field separator.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
 pub enum Separator {
     /// `,`
     #[default]
     Comma,
-    /// `;`, as spreadsheets want it where decimals have a comma.
+    /// `;`, for spreadsheets in locales with a decimal comma.
     Semicolon,
-    /// A tab.
+    /// Tab character.
     Tab,
 }
 

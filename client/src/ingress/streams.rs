@@ -64,7 +64,7 @@ pub(super) struct Opening {
 /// Opens a stream at a node.
 pub(super) async fn open(channel: Channel, attach: Attach) -> Result<Opened, String> {
     let opened = timeout(OPEN_TIMEOUT, open_and_attach(channel, attach)).await;
-    opened.unwrap_or_else(|_| Err("it took too long".to_owned()))
+    opened.unwrap_or_else(|_| Err("timed out".to_owned()))
 }
 
 async fn open_and_attach(channel: Channel, attach: Attach) -> Result<Opened, String> {
@@ -81,13 +81,13 @@ async fn open_and_attach(channel: Channel, attach: Attach) -> Result<Opened, Str
     let events = client.attach(sent).await.map_err(|status| words(&status))?;
     let mut events = events.into_inner();
     let first = events.message().await.map_err(|status| words(&status))?;
-    let first = parse_first_event(first.ok_or("it closed the stream at once")?)?;
+    let first = parse_first_event(first.ok_or("the node closed the stream immediately")?)?;
     Ok(Opened { requests, events, first, named })
 }
 
 fn parse_first_event(first: api::IngressEvent) -> Result<First, String> {
     let Some(Event::Attached(Attached { verdicts, epoch })) = first.event else {
-        return Err("its first word was something else".to_owned());
+        return Err("unexpected first message from the node".to_owned());
     };
     let epoch = Some(epoch).filter(|epoch| *epoch > 0);
     match verdicts.map(outcome) {

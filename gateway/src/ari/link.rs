@@ -184,12 +184,12 @@ async fn serve(
                 Heard::Lost { why: error.to_string(), has_ended: is_refused(&error) }
             }
             Err(Closed::Forgotten) => {
-                let why = "it has forgotten the application".to_owned();
+                let why = "Asterisk no longer has the application registered".to_owned();
                 Heard::Lost { why, has_ended: false }
             }
             Err(Closed::Silent) => {
                 earlier.gave_up = true;
-                Heard::Lost { why: "it does not answer".to_owned(), has_ended: false }
+                Heard::Lost { why: "Asterisk is not responding".to_owned(), has_ended: false }
             }
         };
         if hears.send(ended).await.is_err() {
@@ -225,7 +225,10 @@ async fn open(login: &Login, patience: Duration) -> Result<Open, Closed> {
         Ok(Ok(events)) => events,
         // Asterisk answers 503 while it boots.
         Ok(Err(SocketError::Http(answer))) if answer.status().is_client_error() => {
-            return Err(Closed::Refused(format!("it answered {}", answer.status())));
+            return Err(Closed::Refused(format!(
+                "Asterisk responded with status {}",
+                answer.status()
+            )));
         }
         Ok(Err(error)) => return Err(Closed::Failed(error)),
         Err(_) => return Err(Closed::Silent),
@@ -242,7 +245,8 @@ async fn open(login: &Login, patience: Duration) -> Result<Open, Closed> {
         exports = has(Request::module(EXPORTS)).await.map_err(|_| Closed::Silent)?;
         if !exports {
             tracing::warn!(
-                "Asterisk has not loaded {EXPORTS}: without it, the dial plan may be refused DB() and SHELL() after the queue"
+                "Asterisk has not loaded {EXPORTS}; the dial plan may be denied DB() and SHELL() \
+                 after the queue"
             );
         }
     }
@@ -265,7 +269,11 @@ async fn connect_lanes(login: &Login, patience: Duration) -> Vec<Socket> {
     let lanes: Vec<_> = join_all(lanes).await.into_iter().flatten().collect();
     if lanes.len() < LANES {
         let (open, wanted) = (lanes.len(), LANES);
-        tracing::warn!(open, wanted, "Asterisk has no room for all websockets: `sessionlimit`");
+        tracing::warn!(
+            open,
+            wanted,
+            "could not open all websockets to Asterisk; check its `sessionlimit`"
+        );
     }
     lanes
 }

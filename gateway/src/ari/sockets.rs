@@ -138,7 +138,7 @@ impl Sockets {
                             // Asterisk checks the password on each request, but does not close
                             // websockets that were opened with an old one.
                             Some(Heard::Answered { status: UNAUTHORIZED, .. }) => {
-                                let why = "it no longer knows the user or the password";
+                                let why = "Asterisk no longer accepts the user name or password";
                                 return Some(why.to_owned());
                             }
                             // Ignore the response: the echo arrives as an event.
@@ -154,7 +154,7 @@ impl Sockets {
                                     && may_be_our_own
                                     && opened.elapsed() < TAKEOVER_WINDOW =>
                             {
-                                let why = "an earlier attempt to connect has taken over";
+                                let why = "superseded by an earlier connection attempt";
                                 return Some(why.to_owned());
                             }
                             Some(heard) => {
@@ -165,7 +165,7 @@ impl Sockets {
                             None => Ok(()),
                         },
                         Some(Ok(Message::Close(_))) | None => {
-                            return Some("it ended the websocket".to_owned());
+                            return Some("Asterisk closed the websocket".to_owned());
                         }
                         Some(Ok(_)) => Ok(()),
                         Some(Err(error)) => return Some(error.to_string()),
@@ -189,15 +189,15 @@ impl Sockets {
         // Only the event websocket has a silence timeout: the others are silent while a request
         // blocks on a channel.
         if last_heard.elapsed() > silence {
-            return Some(format!("it has been silent for {} s", silence.as_secs()));
+            return Some(format!("no data from Asterisk for {} s", silence.as_secs()));
         }
         if is_late(self.lists.values().next()) {
-            return Some(format!("it has not answered for {} s", answer.as_secs()));
+            return Some(format!("no response from Asterisk for {} s", answer.as_secs()));
         }
         // A websocket keeps answering pings and requests even if its application no longer receives
         // events.
         if echoes && is_late(self.echo.as_ref()) {
-            return Some(format!("it has sent no events for {} s", answer.as_secs()));
+            return Some(format!("no events from Asterisk for {} s", answer.as_secs()));
         }
         None
     }
@@ -268,7 +268,7 @@ pub(super) fn read(text: &str) -> Option<Heard> {
         }),
         Ok(event) => Some(Heard::Event(Box::new(event))),
         Err(error) => {
-            tracing::warn!(%error, "Asterisk said something that cannot be read");
+            tracing::warn!(%error, "failed to parse message from Asterisk");
             None
         }
     }

@@ -316,7 +316,7 @@ impl Call {
                 }
             }
             Err(error) if is_final(&error) => {
-                tracing::warn!(contact = self.contact, queue = self.arrival.queue, %error, "a call was refused");
+                tracing::warn!(contact = self.contact, queue = self.arrival.queue, %error, "cluster rejected the call");
                 self.return_to_dialplan("refused");
                 self.finish();
             }
@@ -326,7 +326,7 @@ impl Call {
             // The cluster may have accepted the contact after all; make sure that no phone rings
             // for it.
             Err(error) => {
-                tracing::warn!(contact = self.contact, %error, "the cluster did not take a call in time");
+                tracing::warn!(contact = self.contact, %error, "timed out enqueuing the call");
                 self.drop_agents();
                 self.return_to_dialplan("unavailable");
                 self.report_hang_up();

@@ -40,7 +40,7 @@ impl Call {
         let own = config.site.as_str();
         let mut asker = Asker::new(&self.contact, phone.clone(), own);
         let Some(endpoint) = config.phones.endpoint(own, &phone.name, &phone.site) else {
-            tracing::warn!(phone = phone.name, "`phones.outside` names no line to this phone");
+            tracing::warn!(phone = phone.name, "no trunk in `phones.outside` can reach this phone");
             if let Some(told) = asker.hears(stored::ListenerPhone::Unreachable) {
                 self.tell(told);
             }

@@ -180,7 +180,7 @@ impl Call {
         // 409 means that a previous connector started the recording.
         if !(200..300).contains(&status) && status != 409 {
             if self.recorded().is_some() {
-                tracing::error!(contact = self.contact, status, "a conversation is not recorded");
+                tracing::error!(contact = self.contact, status, "failed to record the call");
                 self.recording.part = None;
             }
             return self.beep(false);

@@ -70,7 +70,7 @@ impl Call {
             tracing::warn!(
                 agent,
                 phone = phone.name,
-                "`phones.outside` names no line to this phone"
+                "no trunk in `phones.outside` can reach this phone"
             );
             self.report_offer_failure(contact, token, stored::BridgeFailure::AgentPhoneOff);
             return None;

@@ -36,7 +36,7 @@ impl Connector {
         let Some(arrival) = Arrival::new(&self.shared, args, channel) else {
             tracing::error!(
                 exten = channel.dialplan.exten,
-                "the dial plan names no queue: Stasis(…,call,QUEUE)"
+                "the dial plan passed no queue; expected Stasis(…,call,QUEUE)"
             );
             return self.ask(Request::go_on(&channel.id));
         };
@@ -53,7 +53,7 @@ impl Connector {
     pub(super) fn enters_anew(&mut self, before: &str, line: String, arrival: Arrival) {
         let contact = next_contact_id(&line, before);
         let channel = Channel { id: line, state: "Up".to_owned(), ..Channel::default() };
-        tracing::info!(contact, before, "a caller enters again whose contact was given up");
+        tracing::info!(contact, before, "re-enqueuing a waiting caller whose contact was closed");
         self.take_in(Call::arrives(self.shared.clone(), &contact, &channel, arrival));
     }
 }

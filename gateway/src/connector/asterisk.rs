@@ -78,7 +78,7 @@ impl Connector {
     pub(super) fn on_asterisk_message(&mut self, heard: Heard) -> Result<(), GatewayError> {
         match heard {
             Heard::Open => {
-                tracing::info!(site = %self.shared.config.site, "connected with Asterisk");
+                tracing::info!(site = %self.shared.config.site, "connected to Asterisk");
                 if let Reach::Never { .. } =
                     std::mem::replace(&mut self.asterisk.reach, Reach::Connected)
                 {
@@ -115,7 +115,7 @@ impl Connector {
                     return Err(GatewayError::Refused { why });
                 }
                 self.asterisk.reach = Reach::Away { refused_since: None };
-                tracing::error!(why, "Asterisk refuses the connector");
+                tracing::error!(why, "Asterisk rejected the connector");
             }
             Heard::Answered { number, status, body } => {
                 if self.on_inventory_response(number, status, &body)
@@ -139,7 +139,7 @@ impl Connector {
     fn on_asterisk_lost(&mut self, why: &str, has_ended: bool) {
         let now = Instant::now();
         if let Reach::Connected | Reach::Never { is_away: false } = self.asterisk.reach {
-            tracing::warn!(why, "Asterisk is away; calls that are up go on");
+            tracing::warn!(why, "lost connection to Asterisk; established calls continue");
             self.timeline.note(now + UNREACHABLE_TIMEOUT, Due::Leave);
         }
         self.asterisk.reach = match self.asterisk.reach {
@@ -190,7 +190,7 @@ impl Connector {
                 self.with_owner(&channel.id, |call, id| call.left(id));
             }
             Event::ChannelDestroyed { channel, cause } => {
-                tracing::debug!(channel = channel.id, cause, "a line is gone");
+                tracing::debug!(channel = channel.id, cause, "channel hung up");
                 self.clear_second_call(&channel);
                 self.untrack_phone_channel(&channel.id);
                 self.on_customer_channel_gone(&channel.id);
@@ -246,7 +246,7 @@ impl Connector {
             }
             Event::RecordingFailed { recording } => {
                 let (name, cause) = (recording.name, recording.cause);
-                tracing::error!(name, cause, "a recording failed");
+                tracing::error!(name, cause, "call recording failed");
             }
             Event::ApplicationReplaced {} => return Err(GatewayError::Replaced),
             Event::Answer { .. } | Event::ChannelUserevent {} | Event::Other => {}

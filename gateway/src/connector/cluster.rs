@@ -14,7 +14,7 @@ impl Connector {
     pub(super) fn on_cluster_event(&mut self, news: IngressNews) {
         match news {
             IngressNews::Attached { endpoint, streams } => {
-                tracing::info!(endpoint, streams, "connected with the cluster");
+                tracing::info!(endpoint, streams, "connected to the cluster");
                 self.phones.far.on_cluster_connected(self.streams.is_attached());
                 self.discover_nodes();
                 if streams == 1 {
@@ -24,7 +24,7 @@ impl Connector {
                 }
             }
             IngressNews::Detached { endpoint, why, streams } => {
-                tracing::warn!(endpoint, why, streams, "a stream to the cluster is gone");
+                tracing::warn!(endpoint, why, streams, "lost a stream to the cluster");
                 if streams == 0 {
                     self.calls.values_mut().for_each(Call::lost_cluster);
                     self.phones.far.lost_cluster();
@@ -154,7 +154,7 @@ impl Connector {
         for contact in contacts {
             let is_here = self.calls.get(&contact).is_some_and(|call| !call.is_awaiting_callback());
             if !is_here && !self.questions.contains_key(&contact) {
-                tracing::info!(contact, "a call ended while nobody looked");
+                tracing::info!(contact, "call ended while the connector was disconnected");
                 self.tell(Command::HangUp(HangUp { contact }));
             }
         }

@@ -24,15 +24,18 @@ impl Connector {
         }
         let (Some(queue), Some(number), Some(phone)) = (args.get(1), args.get(2), line.phone())
         else {
-            tracing::error!("the dial plan names no queue and number: Stasis(…,dial,QUEUE,NUMBER)");
+            tracing::error!(
+                "the dial plan passed no queue and number; expected Stasis(…,dial,QUEUE,NUMBER)"
+            );
             return self.ask(Request::hang_up(&line.id, BUSY));
         };
         let number = self.shared.config.numbers.complete(number);
         let (queue, line) = (queue.clone(), line.clone());
         let agent = self.agent_of(phone);
         self.spawn_request(async move {
-            let agent =
-                agent.await.inspect_err(|error| tracing::warn!(%error, "whose phone is it?"));
+            let agent = agent
+                .await
+                .inspect_err(|error| tracing::warn!(%error, "failed to look up the phone's agent"));
             Some(Done::Dials(Dialled { line, agent: agent.ok().flatten(), queue, number }))
         });
     }
@@ -56,7 +59,8 @@ impl Connector {
             let calls =
                 Calls { agent, contact: contact.clone(), queue, number, ..Calls::default() };
             let given = cluster.give(Command::Call(calls)).await;
-            let given = given.inspect_err(|error| tracing::warn!(%error, "a phone may not call"));
+            let given = given
+                .inspect_err(|error| tracing::warn!(%error, "outbound call from phone rejected"));
             Some(Done::OutboundVerdict { contact, is_allowed: given.is_ok() })
         });
     }

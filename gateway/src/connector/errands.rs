@@ -217,7 +217,7 @@ impl Connector {
                 result = client.command(|channel| send_with_age(channel, command.clone(), happened)) => result,
                 // After a switch between cluster and island, the new side determines the outcome.
                 Ok(()) = side.changed() => {
-                    Err(ClientError::Unknown { last: "the connector went over".to_owned() })
+                    Err(ClientError::Unknown { last: "the connector switched between the cluster and island mode".to_owned() })
                 }
             };
             Some(Done::Work { about, command, happened, result })
@@ -242,7 +242,7 @@ impl Connector {
                 Ok(Absent::HungUp | Absent::Over) => None,
                 // The connect timeout will end the consultation.
                 Err(error) => {
-                    tracing::warn!(question, %error, "whom is the agent to ask?");
+                    tracing::warn!(question, %error, "failed to look up the number to consult");
                     None
                 }
             }
@@ -257,7 +257,7 @@ impl Connector {
                 Ok(Absent::HungUp) => Some(Done::Calls(vec![contact])),
                 Ok(Absent::Over) => Some(Done::DialDenied { contact, token }),
                 Err(error) => {
-                    tracing::warn!(contact, %error, "whom is the agent to call?");
+                    tracing::warn!(contact, %error, "failed to look up the number to call");
                     Some(Done::DialDenied { contact, token })
                 }
             }

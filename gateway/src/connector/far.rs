@@ -278,7 +278,10 @@ impl Connector {
                 // alive.
                 RemoteCallState::Orphaned(agent) => {
                     if cluster.directory.is_at_work(&agent).await.unwrap_or(false) {
-                        tracing::info!(contact, "an agent is free whose caller's Asterisk is gone");
+                        tracing::info!(
+                            contact,
+                            "released agent: the caller's Asterisk is unreachable"
+                        );
                         cluster.end(contact, token).await;
                     }
                 }
@@ -332,7 +335,10 @@ impl Connector {
                 return None;
             }
             for (contact, token) in talks.unwrap_or_default() {
-                tracing::info!(contact, "an agent is free whose caller is gone with Asterisk");
+                tracing::info!(
+                    contact,
+                    "released agent: the call was lost with the caller's Asterisk"
+                );
                 cluster.end(contact, token).await;
             }
             Some(Done::StaleCallsRemain)

@@ -35,7 +35,7 @@ impl Connector {
             // A monitoring request is waiting for the outcome, and does not affect the agent's
             // state.
             None if is_monitor_channel(line) && self.talks(phone) => {
-                tracing::info!(phone, "nobody can listen here: the phone is in a call");
+                tracing::info!(phone, "monitoring rejected: the phone is in a call");
                 self.ask(Request::hang_up(&line.id, BUSY));
             }
             None => {}
@@ -75,7 +75,7 @@ impl Connector {
                     return Some(Done::RemoteCallKnown { talk, life });
                 }
             }
-            tracing::info!(phone, "a phone rings that is in another call");
+            tracing::info!(phone, "ringing phone is already in another call");
             let is_told = timeout(REQUEST_TIMEOUT, told).await.is_ok();
             Some(Done::PhoneBusy { line, phone, contact, is_told })
         });

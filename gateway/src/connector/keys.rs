@@ -34,7 +34,7 @@ impl Key {
     async fn look_up(self, directory: &Directory) -> Option<Wish> {
         let choices = |list, key: String| async move {
             let found = directory.choices(list, &key).await;
-            let found = found.inspect_err(|error| tracing::warn!(%error, key, "what is this key?"));
+            let found = found.inspect_err(|error| tracing::warn!(%error, key, "failed to look up the dialled reason or disposition code"));
             found.unwrap_or_default()
         };
         match self {
@@ -72,7 +72,10 @@ impl Connector {
             Some("done") => Key::Done(key.clone()),
             Some("out") => Key::Known(Wish::LogOut),
             verb => {
-                tracing::error!(verb, "the dial plan has no such key: ready, pause, done or out");
+                tracing::error!(
+                    verb,
+                    "unknown key action in the dial plan; expected ready, pause, done or out"
+                );
                 return self.ask(Request::hang_up(&channel.id, BUSY));
             }
         };
@@ -94,7 +97,8 @@ impl Connector {
                 Some(own) => directory.guest(&own, &site).await,
                 None => there.await,
             };
-            let agent = agent.inspect_err(|error| tracing::warn!(%error, "whose phone is it?"));
+            let agent = agent
+                .inspect_err(|error| tracing::warn!(%error, "failed to look up the phone's agent"));
             let (agent, wish) = (agent.ok()??, wish.look_up(directory).await?);
             if let Wish::Break(reason) = &wish
                 && !is_here
@@ -102,11 +106,15 @@ impl Connector {
                 // A break keeps an open desktop session. Only logging in on the phone alone
                 // replaces it.
                 let seat = directory.seat(&agent).await;
-                let seat = seat.inspect_err(|error| tracing::warn!(%error, "where is the agent?"));
+                let seat = seat.inspect_err(
+                    |error| tracing::warn!(%error, "failed to look up the agent's session"),
+                );
                 if let Seat::Desktop(epoch) = seat.ok()?? {
                     let not_ready = NotReady { agent, epoch, reason: reason.clone() };
                     let done = cluster.give(Command::NotReady(not_ready)).await;
-                    let done = done.inspect_err(|error| tracing::warn!(%error, "no break"));
+                    let done = done.inspect_err(
+                        |error| tracing::warn!(%error, "failed to start the agent's break"),
+                    );
                     return Some(Done::Answered { line, is_done: done.is_ok() });
                 }
             }

@@ -80,14 +80,11 @@ impl Access {
         self.identity.remember(&nodes);
         let before = mem::replace(&mut self.nodes, nodes);
         if let Err(error) = self.go_over(site, Side::Cluster) {
-            tracing::error!(%error, "the nodes are not those they were");
+            tracing::error!(%error, "failed to switch to the updated node list");
             self.nodes = before;
             return false;
         }
-        tracing::info!(
-            nodes = self.nodes.len(),
-            "the nodes of the cluster are not those they were"
-        );
+        tracing::info!(nodes = self.nodes.len(), "cluster node list changed");
         true
     }
 
@@ -103,7 +100,7 @@ impl Connector {
     pub(super) fn go_over(&mut self) {
         let (site, side) = (&self.shared.config.site, self.sides.now.borrow_and_update().clone());
         if let Err(error) = Arc::make_mut(&mut self.cluster).go_over(site.as_str(), side) {
-            tracing::error!(%error, "the calls stay where they are");
+            tracing::error!(%error, "failed to switch calls between the cluster and island mode");
             return;
         }
         // The previous side's view of the calls may not hold on the new side.

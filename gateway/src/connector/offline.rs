@@ -208,7 +208,11 @@ impl Connector {
     pub(super) fn end_offline_holds(&mut self, endpoint: &str, since: Instant, lines: Vec<String>) {
         let Some(silence) = self.phones.offline.silence(endpoint, since) else { return };
         for line in silence.look(lines) {
-            tracing::info!(endpoint, line, "a customer is on hold, and the agent's phone is gone");
+            tracing::info!(
+                endpoint,
+                line,
+                "agent's phone disconnected while the customer is on hold"
+            );
             self.ask(Request::hang_up(&line, MEDIA_TIMEOUT_CAUSE));
         }
     }

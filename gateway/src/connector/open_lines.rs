@@ -124,7 +124,7 @@ impl Connector {
             return false;
         }
         let Some(stays) = self.open_lines.stays(channel) else { return false };
-        tracing::debug!(line = stays.contact, "a customer is on the line without a contact");
+        tracing::debug!(line = stays.contact, "customer is still connected without a contact");
         self.tell(Command::OnTheLine(stays));
         true
     }

@@ -233,7 +233,7 @@ impl Connector {
         if !in_use {
             return false;
         }
-        tracing::info!(contact, agent, "a phone is not rung: it is in another call");
+        tracing::info!(contact, agent, "not ringing phone: it is in another call");
         self.phones.in_use.insert(*token);
         let (cluster, agent) = (self.cluster.clone(), agent.clone());
         let (contact, token) = (contact.to_owned(), *token);
@@ -288,7 +288,7 @@ impl Connector {
     pub(super) fn is_local_phone_busy(&self, phone: &stored::Phone) -> bool {
         let in_use = phone.site == self.shared.config.site.as_str() && self.talks(&phone.name);
         if in_use {
-            tracing::info!(phone = phone.name, "nobody can listen here: the phone is in a call");
+            tracing::info!(phone = phone.name, "monitoring rejected: the phone is in a call");
         }
         in_use
     }
@@ -363,10 +363,10 @@ impl Access {
         match self.give(command).await {
             // A rejection means that the feature level is too low, or the agent no longer exists.
             Ok(_) | Err(ClientError::Refused { .. }) => {
-                tracing::debug!(agent, in_use, "the cluster knows of another call");
+                tracing::debug!(agent, in_use, "reported phone state to the cluster");
             }
             Err(error) => {
-                tracing::warn!(%error, "the cluster does not know that a phone is in use");
+                tracing::warn!(%error, "failed to report phone state to the cluster");
             }
         }
     }

@@ -63,7 +63,12 @@ impl Connector {
         let endpoint = config.phones.endpoint(site, &phone.name, &phone.site);
         let (Some(place), Some(endpoint)) = (place, endpoint) else {
             let (phone, recording) = (phone.name, played.recording);
-            tracing::warn!(phone, recording, "nothing here, or no line to this phone");
+            tracing::warn!(
+                phone,
+                recording,
+                "cannot play recording: it is not stored at this site, or there is no route to \
+                 the phone"
+            );
             return self.submit_phone_report(asker.hears(ListenerPhone::Unreachable));
         };
         let variables = asker.variables("Recording <0>".to_owned());
@@ -135,7 +140,7 @@ impl Connector {
     /// Plays the parts, and then ends the call.
     pub(super) fn play_parts(&mut self, line: &str, parts: &[String]) {
         if parts.is_empty() {
-            tracing::warn!(line, "the recording is not there any more");
+            tracing::warn!(line, "the recording no longer exists");
             return self.ask(Request::hang_up(line, NORMAL));
         }
         let media: Vec<String> = parts.iter().map(|part| format!("recording:{part}")).collect();

@@ -142,7 +142,7 @@ impl Connector {
                 let channels = channels.into_iter().map(|channel| (channel.id.clone(), channel));
                 self.compare(known, &Inventory { channels: channels.collect(), bridges });
             } else {
-                tracing::warn!(status, "Asterisk does not say which calls and bridges there are");
+                tracing::warn!(status, "failed to list Asterisk's channels and bridges");
             }
         } else if number == question.lamps {
             let lamps: Vec<Lamp> = serde_json::from_str(body).unwrap_or_default();
@@ -253,7 +253,7 @@ impl Connector {
     /// Resumes a call of a previous connector.
     fn resume_call(&mut self, call: Call) {
         let contact = call.contact().to_owned();
-        tracing::info!(contact, "a call goes on that was here before");
+        tracing::info!(contact, "resumed existing call");
         self.streams.current.hold(&contact, call.talks_by());
         self.take_in(call);
         if self.reconciliation.is_known() {
@@ -279,7 +279,7 @@ impl Connector {
             match directory.calls_of(&name, &site).await {
                 Ok(calls) => Some(Done::Calls(calls)),
                 Err(error) => {
-                    tracing::debug!(%error, "the cluster does not say which calls it has");
+                    tracing::debug!(%error, "failed to list the cluster's calls");
                     None
                 }
             }

@@ -43,7 +43,7 @@ impl Streams {
                 self.told.insert(tag, (command, happened));
             }
             None => tracing::error!(
-                "too many commands have no answer yet: the cluster is away, or too slow"
+                "too many pending commands: the cluster is unreachable or overloaded"
             ),
         }
     }

@@ -86,9 +86,10 @@ impl Connector {
         if !is_fixed {
             tracing::warn!(
                 version,
-                "a transfer by a phone can end this version of Asterisk, with all calls. So Asterisk carries out \
-                 transfers itself: if one is refused, the agent loses the caller, who gets the next agent. Install \
-                 Asterisk 20.21, 22.11, 23.5 or newer (docs/asterisk.md, Versions of Asterisk)"
+                "a phone-initiated transfer can crash this Asterisk version and drop all calls, \
+                 so Asterisk will handle transfers itself: if one is rejected, the agent loses \
+                 the caller, who is routed to the next agent. Install Asterisk 20.21, 22.11, \
+                 23.5 or newer (docs/asterisk.md, Versions of Asterisk)"
             );
         }
         true

@@ -210,7 +210,12 @@ impl Connector {
     /// any of the channels may have ended, and only the cluster can still connect customer and
     /// colleague.
     pub(super) fn on_native_transfer(&mut self, mut transfer: Transfer, is_done: bool) {
-        tracing::debug!(line = transfer.by.id, to = transfer.to, is_done, "Asterisk joins lines");
+        tracing::debug!(
+            line = transfer.by.id,
+            to = transfer.to,
+            is_done,
+            "Asterisk reported a transfer"
+        );
         if let Some(second) = transfer.second.take() {
             // An agent called a queue for a customer. End that call, since the transfer goes to the
             // same queue.
@@ -255,13 +260,13 @@ impl Connector {
             };
             let colleague = colleague.await;
             let colleague = colleague
-                .inspect_err(|error| tracing::warn!(%error, "a customer is not passed on"));
+                .inspect_err(|error| tracing::warn!(%error, "transfer failed"));
             let Ok(colleague) = colleague else { return passed_on(None, false) };
             let is_outside = colleague.is_none();
             if let Some(has_number) = has_number.filter(|_| is_outside)
                 && !has_number.await
             {
-                tracing::info!("a customer is not passed on: the dial plan has no such number");
+                tracing::info!("transfer failed: the number is not in the dial plan");
                 return passed_on(None, false);
             }
             let number = Some(to.clone()).filter(|to| is_dialable(to)).map(Target::Number);
@@ -281,7 +286,7 @@ impl Connector {
                 return passed_on(Some(to), true);
             }
             let done =
-                done.inspect_err(|error| tracing::warn!(%error, "a customer is not passed on"));
+                done.inspect_err(|error| tracing::warn!(%error, "transfer failed"));
             passed_on(None, done.is_ok())
         });
     }
@@ -327,7 +332,7 @@ impl Connector {
                     }
                 };
                 if there.is_some() && is_island {
-                    let last = "this city is cut off from the one with that phone".to_owned();
+                    let last = "this site is partitioned from the phone's site".to_owned();
                     return Err(ClientError::NotYet { last });
                 }
                 there

@@ -27,7 +27,7 @@ pub(super) fn add(
     // Some servers write a byte-order mark before JSON. It may be ignored (RFC 8259, section 8.1).
     let answer = answer.strip_prefix("\u{feff}".as_bytes()).unwrap_or(answer);
     let Ok(Value::Object(said)) = serde_json::from_slice(answer) else {
-        return (contact, vec!["the answer is no JSON object".to_owned()]);
+        return (contact, vec!["the response is not a JSON object".to_owned()]);
     };
     let mut faults = Vec::new();
     for (name, value) in said {
@@ -54,7 +54,7 @@ pub(super) fn add(
             }
             _ => {
                 let name: String = name.chars().take(40).collect();
-                faults.push(format!("{name:?} is not known, or of another type"));
+                faults.push(format!("{name:?} is an unknown field or has the wrong type"));
             }
         }
     }
@@ -63,7 +63,7 @@ pub(super) fn add(
 
 fn number<T>(value: &Value, parse: fn(u32) -> Result<T, Rejection>) -> Result<T, String> {
     let number = value.as_u64().and_then(|number| u32::try_from(number).ok());
-    let number = number.ok_or("a priority or a level is no whole number")?;
+    let number = number.ok_or("priorities and skill levels must be integers")?;
     parse(number).map_err(|error| error.to_string())
 }
 
@@ -88,7 +88,7 @@ fn add_skills(
             None if has_room => {
                 needed.push(stored::Requirement { skill, level });
             }
-            None => faults.push(format!("no more than {} skills", limits::REQUIREMENTS_MAX)),
+            None => faults.push(format!("at most {} skills are allowed", limits::REQUIREMENTS_MAX)),
         }
     }
 }
@@ -107,12 +107,12 @@ fn add_attributes(
             Value::Bool(_) | Value::Number(_) => value.to_string(),
             Value::Null => continue,
             Value::Array(_) | Value::Object(_) => {
-                faults.push("an attribute is a text".to_owned());
+                faults.push("attribute values must be strings".to_owned());
                 continue;
             }
         };
         if TRUNK_ATTRIBUTES.contains(&name.as_str()) {
-            faults.push(format!("the attribute {name} is what the line says"));
+            faults.push(format!("attribute {name} is set by the trunk and cannot be overridden"));
             continue;
         }
         let value = match name == CALLBACK {
@@ -120,7 +120,7 @@ fn add_attributes(
             false => Some(value),
         };
         let Some(value) = value else {
-            faults.push(format!("the attribute {name} is no number that can be called"));
+            faults.push(format!("attribute {name} is not a dialable number"));
             continue;
         };
         let mut with = all.clone();

@@ -128,7 +128,7 @@ impl Crm {
             // Keep the cached rules.
             Err(ClientError::Unavailable { .. } | ClientError::Unknown { .. }) => {}
             Err(error) => {
-                tracing::error!(%error, "the gateway cannot read what queues ask a CRM");
+                tracing::error!(%error, "failed to read the queues' CRM lookup settings");
                 self.learn(Vec::new());
             }
         }
@@ -252,7 +252,7 @@ impl Crm {
         id: &ContactId,
         new: &stored::Enqueue,
     ) -> Result<Option<Bytes>, String> {
-        let too_many = |_| "too many questions have no answer yet".to_owned();
+        let too_many = |_| "too many pending lookups".to_owned();
         let _place = self.questions.try_acquire().map_err(too_many)?;
         let body = Bytes::from(self.lookup_request(new).to_string());
         let signed = self.secret.as_ref();
@@ -270,7 +270,7 @@ impl Crm {
         match answer.status.as_u16() {
             200 => Ok(Some(answer.body)),
             204 | 404 => Ok(None),
-            status => Err(format!("its status is {status}")),
+            status => Err(format!("the CRM responded with status {status}")),
         }
     }
 
@@ -302,7 +302,7 @@ impl Crm {
         let mut last = self.complained.lock().unwrap_or_else(PoisonError::into_inner);
         if last.is_none_or(|last| last.elapsed() >= WARNING_INTERVAL) {
             *last = Some(Instant::now());
-            tracing::warn!(queue, why, "what the CRM says of a customer is left out");
+            tracing::warn!(queue, why, "ignoring CRM lookup result");
         }
     }
 }

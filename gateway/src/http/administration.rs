@@ -62,7 +62,7 @@ pub(super) struct Made {
 /// suspended machine.
 pub(super) fn too_late() -> ClientError {
     let (code, message) =
-        ("too-late".to_owned(), "this came too late, and was not done".to_owned());
+        ("too-late".to_owned(), "the request arrived too late and was not executed".to_owned());
     ClientError::Refused { code, message }
 }
 

@@ -17,7 +17,7 @@ use serde::Serialize;
 /// A response body, either buffered or streamed.
 pub(super) type Body = UnsyncBoxBody<Bytes, Infallible>;
 
-/// The answer to a request for something to be done.
+/// Result of an action.
 #[derive(Serialize, JsonSchema)]
 #[schemars(inline, description = "")]
 pub(super) struct Done {

@@ -16,13 +16,13 @@ use super::query::Query;
 use super::views::{self, Agents, Queues, Sites};
 use super::visit::Visit;
 
-/// The state that a supervisor wants an agent to be in.
+/// The agent state requested by a supervisor.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(inline, description = "")]
 pub(super) struct NewState {
     state: Wanted,
-    /// Why, for the audit trail. `not-ready` needs it, and the agent sees it.
+    /// Reason for the audit log. Required for `not-ready`, and shown to the agent.
     #[serde(default)]
     reason: String,
 }
@@ -52,9 +52,9 @@ impl NewState {
         let new: Self = serde_json::from_slice(body)
             .map_err(|error| Problem::bad_request(error.to_string()))?;
         match new.state {
-            Wanted::NotReady if new.reason.is_empty() => {
-                Err(Problem::bad_request("a break needs a `reason`, which the agent sees"))
-            }
+            Wanted::NotReady if new.reason.is_empty() => Err(Problem::bad_request(
+                "a break requires a `reason`, which is shown to the agent",
+            )),
             _ => Ok(new),
         }
     }
@@ -83,7 +83,7 @@ impl Visit {
     pub async fn get_queue(&self, id: &str) -> Result<Response<Body>, Problem> {
         let answer = self.queues(Some(id)).await?;
         let queue = answer.queues.first();
-        let queue = queue.ok_or_else(|| Problem::not_found(format!("there is no queue {id:?}")))?;
+        let queue = queue.ok_or_else(|| Problem::not_found(format!("queue {id:?} not found")))?;
         Ok(ok(&views::as_of(views::queue(queue), answer.freshness.as_ref())))
     }
 
@@ -113,7 +113,7 @@ impl Visit {
         let ask = api::GetAgentRequest { linearizable: false, agent: id.to_owned() };
         let answer = self.ask(ask).await?;
         let agent = answer.agent.as_ref();
-        let agent = agent.ok_or_else(|| Problem::not_found(format!("there is no agent {id:?}")))?;
+        let agent = agent.ok_or_else(|| Problem::not_found(format!("agent {id:?} not found")))?;
         Ok(ok(&views::as_of(views::agent_detail(agent), answer.freshness.as_ref())))
     }
 
@@ -130,7 +130,7 @@ impl Visit {
     pub async fn get_site(&self, id: &str) -> Result<Response<Body>, Problem> {
         let (api::ClusterStatus { sites, alarms, .. }, freshness) = self.cluster().await?;
         let site = sites.iter().find(|site| site.id == id);
-        let site = site.ok_or_else(|| Problem::not_found(format!("there is no site {id:?}")))?;
+        let site = site.ok_or_else(|| Problem::not_found(format!("site {id:?} not found")))?;
         Ok(ok(&views::as_of(views::site(site, &alarms), freshness.as_ref())))
     }
 

@@ -51,7 +51,7 @@ impl Written {
     ) -> Result<HttpConfig, String> {
         let listen: SocketAddr = self.listen.parse().map_err(|_| {
             format!(
-                "`http.listen` is an address and a port, as 127.0.0.1:8080, not {:?}",
+                "`http.listen` must be an IP address and port, such as 127.0.0.1:8080, not {:?}",
                 self.listen
             )
         })?;
@@ -61,11 +61,13 @@ impl Written {
             }
             (None, None) if listen.ip().is_loopback() => None,
             (None, None) => {
-                return Err("`http.listen` can be reached from other machines, and keys of programs would cross the \
-                            network for all to read: set `certificate` and `key`, or listen on 127.0.0.1"
-                    .to_owned());
+                return Err(
+                    "`http.listen` is reachable from other machines, so API keys would be \
+                            sent unencrypted: set `certificate` and `key`, or listen on 127.0.0.1"
+                        .to_owned(),
+                );
             }
-            _ => return Err("`http.certificate` and `http.key` go together".to_owned()),
+            _ => return Err("`http.certificate` and `http.key` must be set together".to_owned()),
         };
         let pages = pages.map(|pages| pages.check(tls.is_some(), folder)).transpose()?;
         Ok(HttpConfig { listen, tls, pages, lookup_secret: None, numbers: NumberPlan::default() })

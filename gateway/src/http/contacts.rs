@@ -43,27 +43,27 @@ const NUMBER_ATTRIBUTES: [&str; 2] = ["from", CALLBACK];
 const RETRY_WINDOW: Duration = Duration::from_secs(60);
 const _: () = assert!(CALL_TIMEOUT.as_secs() < RETRY_WINDOW.as_secs());
 
-/// A new contact, as a program sends it.
+/// A new contact submitted by a client.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct NewContact {
-    /// Where it waits.
+    /// Queue to place the contact in.
     queue: String,
     channel: Kind,
     #[serde(default)]
     #[schemars(range(max = 9))]
     priority: u32,
-    /// The city it belongs to. Without it, that of the key's principal.
+    /// Site of the contact. Defaults to the site of the API key's principal.
     site: Option<String>,
     #[serde(default)]
     skills: Skills,
-    /// Waits for this agent first.
+    /// Agent for whom the contact waits first.
     preferred_agent: Option<String>,
     #[serde(default)]
     attributes: Attributes,
 }
 
-/// Calls come by the telephone.
+/// Channel of the contact. Voice calls arrive through the PBX instead.
 #[derive(Clone, Copy, Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 #[schemars(inline)]
@@ -73,7 +73,7 @@ enum Kind {
     Message,
 }
 
-/// Skills that the agent needs: their names, or names with levels from 1 to 10.
+/// Required agent skills: names, or names with levels from 1 to 10.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(untagged)]
 #[schemars(inline)]
@@ -88,7 +88,7 @@ impl Default for Skills {
     }
 }
 
-/// A contact that a program has put in.
+/// Result of enqueuing a contact.
 #[derive(Debug, Default, Serialize, JsonSchema)]
 pub(super) struct PutIn {
     contact: String,
@@ -97,11 +97,12 @@ pub(super) struct PutIn {
     state: Option<Became>,
     #[serde(skip_serializing_if = "Option::is_none")]
     arrived_at: Option<Time>,
-    /// Why it was turned away: closed or full.
+    /// Why the queue rejected the contact: closed or full.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(required)]
     queue_is: Option<&'static str>,
-    /// The request repeats one whose contact has closed since. Nothing was enqueued.
+    /// Whether the request repeats one whose contact has since closed, so that nothing was
+    /// enqueued.
     #[serde(skip_serializing_if = "Not::not")]
     over: bool,
 }
@@ -405,7 +406,7 @@ fn is_known(found: &api::GetContactResponse) -> bool {
 }
 
 fn contact_not_found(id: &str) -> Problem {
-    Problem::not_found(format!("there is no contact {id:?}"))
+    Problem::not_found(format!("contact {id:?} not found"))
 }
 
 #[cfg(test)]

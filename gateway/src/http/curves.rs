@@ -22,19 +22,19 @@ pub(super) const HOURS_MAX: u64 = 24;
 /// which it does every 10 s.
 const SNAPSHOT_DELAY_MS: u64 = 20_000;
 
-/// The last hours of each queue.
+/// Recent time series of each queue.
 #[derive(Default, Serialize, JsonSchema)]
 #[schemars(inline, description = "")]
 pub(super) struct Curves {
     queues: BTreeMap<String, Vec<Point>>,
 }
 
-/// A quarter of an hour.
+/// A 15-minute interval.
 #[derive(Serialize, JsonSchema)]
 #[schemars(inline)]
 struct Point {
     at: Option<Time>,
-    /// The service level in that quarter. null: nobody's waiting ended.
+    /// Service level in the interval; null if no wait ended in it.
     level: Option<f64>,
     waiting: u32,
 }
@@ -45,7 +45,7 @@ impl Visit {
             0 => HOURS,
             hours if hours <= HOURS_MAX => hours,
             _ => {
-                let why = format!("the parameter \"hours\" is at most {HOURS_MAX}");
+                let why = format!("parameter \"hours\" must be at most {HOURS_MAX}");
                 return Err(Problem::bad_request(why));
             }
         };

@@ -39,14 +39,16 @@ impl Wanted {
             Some(api::Token { epoch: epoch.parse().ok()?, index: index.parse().ok()? })
         });
         let after = match after {
-            Some(None) => return Err(Problem::bad_request("this `Last-Event-ID` is of no event")),
+            Some(None) => {
+                return Err(Problem::bad_request("`Last-Event-ID` is not a valid event ID"));
+            }
             after => after.flatten(),
         };
         let kinds =
             DEFAULT_KINDS.into_iter().filter(|(name, _)| about.is_none_or(|about| about == *name));
         let kinds: Vec<_> = kinds.map(|(_, kind)| kind).collect();
         match kinds.is_empty() {
-            true => Err(Problem::bad_request("`about` is contact or agent")),
+            true => Err(Problem::bad_request("`about` must be contact or agent")),
             false => Ok(Self { after, kinds }),
         }
     }
@@ -57,67 +59,67 @@ pub(super) fn id(token: api::Token) -> String {
     format!("{}-{}", token.epoch, token.index)
 }
 
-/// An event of a contact, an agent or a webhook, as a CloudEvent 1.0.
+/// A contact, agent or webhook event in CloudEvents 1.0 format.
 #[derive(Debug, Serialize, JsonSchema)]
 pub(super) struct CloudEvent<'a> {
     specversion: &'static str,
-    /// The same at each gateway, however often it is sent.
+    /// Event ID, identical across gateways and redeliveries.
     pub id: String,
-    /// The cluster.
+    /// The cluster that emitted the event.
     source: &'a str,
     #[serde(rename = "type", serialize_with = "with_product")]
     #[schemars(extend("enum" = types()))]
     pub kind: &'a str,
-    /// The contact, the agent or the webhook.
+    /// ID of the contact, agent or webhook.
     pub subject: &'a str,
     time: Option<Time>,
     datacontenttype: &'static str,
     data: Data<'a>,
 }
 
-/// What an event tells, by its type.
+/// Event payload, which depends on the event type.
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(untagged)]
 #[schemars(inline)]
 pub(super) enum Data<'a> {
-    /// Of `contact.enqueued`.
+    /// Payload of `contact.enqueued`.
     Enqueued { queue: &'a str, channel: Channel, priority: u32, site: &'a str, put_in_by: &'a str },
-    /// Of `contact.queued`.
+    /// Payload of `contact.queued`.
     Queued { queue: &'a str },
-    /// Of `contact.offered`. The site is the agent's.
+    /// Payload of `contact.offered`; `site` is the agent's site.
     Offered { agent: &'a str, site: &'a str, queue: &'a str },
-    /// Of `contact.offer-ended`.
+    /// Payload of `contact.offer-ended`.
     OfferEnded { agent: &'a str, how: String },
-    /// Of `contact.accepted` and `contact.wrap-up-started`.
+    /// Payload of `contact.accepted` and `contact.wrap-up-started`.
     Agent { agent: &'a str },
-    /// Of `contact.connected`.
+    /// Payload of `contact.connected`.
     Connected { agent: &'a str, waited_ms: u64 },
-    /// Of `contact.transferred`: from a queue to another one.
+    /// Payload of `contact.transferred`, with the source and target queues.
     Transferred { agent: &'a str, from: &'a str, to: &'a str },
-    /// Of `contact.overflowed`: from a queue to another one.
+    /// Payload of `contact.overflowed`, with the source and target queues.
     Overflowed { from: &'a str, to: &'a str },
-    /// Of `contact.disposition-set`: one of the two may be missing.
+    /// Payload of `contact.disposition-set`; either field may be absent.
     Noted {
         #[serde(skip_serializing_if = "Option::is_none")]
         disposition: Option<&'a str>,
         #[serde(skip_serializing_if = "Option::is_none")]
         resolved: Option<bool>,
     },
-    /// Of `contact.recording-set`.
+    /// Payload of `contact.recording-set`.
     Recording { recording: &'a str },
-    /// Of `contact.csat-received`: from 0 to 100.
+    /// Payload of `contact.csat-received`: a score from 0 to 100.
     Csat { csat: u32 },
-    /// Of `contact.closed`.
+    /// Payload of `contact.closed`.
     Closed(Box<Record>),
-    /// Of `agent.logged-in`.
+    /// Payload of `agent.logged-in`.
     LoggedIn { site: &'a str },
-    /// Of `webhook.events-missed`.
+    /// Payload of `webhook.events-missed`.
     Missed(Missed),
-    /// Of all others.
+    /// Empty payload of all other event types.
     Nothing {},
 }
 
-/// The time of events that a webhook did not take in time.
+/// Period whose events could not be delivered to a webhook in time.
 #[derive(Debug, Serialize, JsonSchema)]
 #[schemars(inline)]
 pub(super) struct Missed {
@@ -180,7 +182,10 @@ pub(super) fn cloud_events<'a>(
     let mut alike: HashMap<(&str, &str), usize> = HashMap::new();
     let events = happened.events.iter().filter_map(|event| {
         let (kind, subject, data) = describe_event(event)?;
-        debug_assert!(EVENTS.contains(&kind), "webhooks cannot be limited to {kind}");
+        debug_assert!(
+            EVENTS.contains(&kind),
+            "{kind} must be listed among the webhook event types"
+        );
         let before = alike.entry((kind, subject)).or_default();
         let ordinal = *before;
         *before += 1;

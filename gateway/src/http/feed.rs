@@ -82,8 +82,8 @@ async fn begin(source: &Source, after: Option<api::Token>) -> Result<Watch, Prob
         match source.begin(after).await? {
             Begun::Established(watch) => return Ok(*watch),
             Begun::Gone(_) => {
-                let detail = "what happened after this event is not kept any more: read what there is, and begin \
-                              without `Last-Event-ID`";
+                let detail = "the events after this ID are no longer retained: reload the current state, \
+                     then reconnect without `Last-Event-ID`";
                 return Err(Problem::new(StatusCode::GONE, "events-gone", detail));
             }
             Begun::Later => sleep(RETRY_DELAY).await,
@@ -125,7 +125,7 @@ impl EventFeed {
                     }
                 }
                 Ok(Err(WatchError::Elsewhere(why))) => {
-                    tracing::debug!(why, "events go on at another node");
+                    tracing::debug!(why, "resuming event stream on another node");
                     self.fail_over().await?;
                 }
                 Ok(Err(WatchError::Compacted)) => return None,

@@ -154,11 +154,14 @@ impl Usage {
         let UsageState { accepted, strangers, refused } = &mut *self.lock_state();
         if let Some(buckets) = accepted.get_mut(key) {
             return buckets[share as usize].take(REQUEST_COST).map_err(|wait| {
-                Problem::too_many("this key asks more often than 100 times a second", wait)
+                Problem::too_many(
+                    "this API key has exceeded the limit of 100 requests per second",
+                    wait,
+                )
             });
         }
         if let Some(Err(wait)) = refused.get(&from).map(|bucket| bucket.after(REJECTION_COST)) {
-            let why = "too many keys or sessions from your address were not good";
+            let why = "too many invalid API keys or sessions from your address";
             return Err(Problem::too_many(why, wait));
         }
         // Users failing over from another site must not be throttled. A concurrency limit applies
@@ -167,7 +170,7 @@ impl Usage {
             return Ok(());
         }
         strangers.take(UNKNOWN_KEY_COST).map_err(|wait| {
-            Problem::too_many("too many keys are new to this gateway at this moment", wait)
+            Problem::too_many("this gateway is verifying too many new API keys", wait)
         })
     }
 

@@ -164,9 +164,10 @@ impl HttpServer {
             why: format!("cannot listen on {listen}: {error}"),
         })?;
         let nodes = Arc::new(Nodes::find(identity, site, side, placement).await?);
-        tracing::info!(%listen, pages = pages.is_some(), "programs are answered");
+        tracing::info!(%listen, pages = pages.is_some(), "HTTP server listening");
         if let Some(domain) = pages.as_ref().and_then(Pages::domain) {
-            let why = "browsers send people's sessions to every server in this domain: it should serve nothing but gateways";
+            let why = "browsers send session cookies to every server in this domain; it should \
+                       host only gateways";
             tracing::info!(domain, "{why}");
         }
         let server = Server::new(nodes, certificates, pages, explain, lookup_secret, numbers);
@@ -207,20 +208,20 @@ impl HttpServer {
             let (stream, from) = match accepted {
                 Ok(accepted) => accepted,
                 Err(error) => {
-                    tracing::warn!(%error, "cannot take a connection for HTTP");
+                    tracing::warn!(%error, "failed to accept HTTP connection");
                     tokio::time::sleep(ACCEPT_BACK_OFF).await;
                     continue;
                 }
             };
             while tasks.try_join_next().is_some() {}
             let Ok(permit) = server.connections.clone().try_acquire_owned() else {
-                tracing::warn!(%from, "connection for HTTP refused: too many are open");
+                tracing::warn!(%from, "HTTP connection rejected: connection limit reached");
                 continue;
             };
             let stranger = match server.strangers.take(&network(from.ip())) {
                 Ok(stranger) => Mutex::new(Some(stranger)),
                 Err(full) => {
-                    tracing::warn!(%from, ?full, "connection for HTTP refused: too many are new");
+                    tracing::warn!(%from, ?full, "HTTP connection rejected: too many new connections");
                     continue;
                 }
             };
@@ -287,8 +288,8 @@ impl Server {
         let acceptor = TlsAcceptor::from(certificates.current());
         match timeout(limits::HEAD_TIMEOUT, acceptor.accept(stream)).await {
             Ok(Ok(stream)) => self.converse(stream, guest).await,
-            Ok(Err(error)) => tracing::debug!(%error, "no TLS with a program"),
-            Err(_) => tracing::debug!("a program did not finish its handshake"),
+            Ok(Err(error)) => tracing::debug!(%error, "TLS handshake with client failed"),
+            Err(_) => tracing::debug!("TLS handshake with client timed out"),
         }
     }
 
@@ -311,8 +312,8 @@ impl Server {
         }
         match ended {
             Ok(Ok(())) => {}
-            Ok(Err(error)) => tracing::debug!(%error, "a connection for HTTP broke"),
-            Err(_) => tracing::debug!("a request lasted as long as it may"),
+            Ok(Err(error)) => tracing::debug!(%error, "HTTP connection failed"),
+            Err(_) => tracing::debug!("HTTP request reached its time limit"),
         }
     }
 }

@@ -130,10 +130,12 @@ impl Nodes {
     /// Uses the identity's nodes without discovery, assuming feature level `version`.
     #[cfg(test)]
     pub fn known(identity: Identity, deadline: Duration, version: u32) -> Self {
-        let reads = Client::new(&identity, &[], deadline).expect("it names a node");
+        let reads =
+            Client::new(&identity, &[], deadline).expect("the identity lists at least one node");
         let (site, source) = ("kyiv".to_owned(), "//c".to_owned());
         let nodes = reads.nodes().map(|(address, _)| (site.clone(), address.to_owned())).collect();
-        let connections = Connections::new(&identity, nodes, reads).expect("the same");
+        let connections = Connections::new(&identity, nodes, reads)
+            .expect("the identity lists at least one node");
         let connections = connections.within(deadline);
         let (connections, version) = (RwLock::new(connections), AtomicU32::new(version));
         let (island, lanes, outages) =
@@ -188,7 +190,7 @@ impl Nodes {
         let (identity, nodes) = connection_params(side, &self.identity, &[]);
         let connections = connect(&identity, &self.site, nodes.clone())
             .and_then(|(reads, _)| Connections::new(&identity, nodes, reads))
-            .inspect_err(|error| tracing::error!(%error, "people cannot work on the island"));
+            .inspect_err(|error| tracing::error!(%error, "failed to connect users to the island"));
         Some(connections.ok()?.within(ISLAND_CALL_TIMEOUT))
     }
 
@@ -269,8 +271,8 @@ impl Nodes {
             0 => Err(Problem::unavailable()),
             now if now < RULES_OF_KEYS => {
                 let why = format!(
-                    "keys of programs need version {RULES_OF_KEYS} of the rules, and the cluster goes by version {now}: \
-                     finish its upgrade"
+                    "API keys require feature level {RULES_OF_KEYS}, but the cluster is at level \
+                     {now}: finalise the upgrade"
                 );
                 Err(Problem::new(StatusCode::CONFLICT, "needs-upgrade", why))
             }
@@ -310,7 +312,7 @@ impl Nodes {
                 Ok(()) => {
                     self.version.fetch_max(version, Ordering::Relaxed);
                 }
-                Err(error) => tracing::error!(%error, "the nodes are not those they were"),
+                Err(error) => tracing::error!(%error, "failed to switch to the updated node list"),
             }
         }
     }

@@ -14,17 +14,19 @@ use super::routes::{Asks, Does, Route};
 /// The serialised document, with the line breaks of doc comments removed from descriptions.
 static DOCUMENT: LazyLock<String> = LazyLock::new(|| document().to_string().replace(r"\n", " "));
 
-const API_DESCRIPTION: &str = "One contact centre over many cities. Repeat a request whose answer is missing, or has the status 503 or 504, \
-                     as it was: nothing is done twice. That holds until five minutes after the contact is closed, or until 100,000 \
-                     more have been. Later, or with a renewed key, a repeated `POST` puts the contact in again, and so does a late \
-                     `PUT`: job queues that repeat for hours use `PUT` with their own id, and look with `GET` first.";
-const SESSION: &str = "The session of a person who has signed in at the gateway's pages. It may read, and change states of agents. \
-                       With gateways in several cities its name is `__Secure-qc_session`, and without HTTPS `qc_session`.";
-const STATUSES: &str = "400 the request cannot be read · 401 the key is missing or not good · 403 its owner lacks the role · 404 it \
-                        does not exist · 408 the body took too long · 409 or 422 refused, with the code · 410 these events are not \
-                        kept any more · 429 too many requests, see `Retry-After` · 502 a node failed, a repeat does no harm · 503 the \
-                        cluster does not answer, nothing was done, see `Retry-After` · 504 the outcome is not known, repeat the \
-                        request.";
+const API_DESCRIPTION: &str = "HTTP API of a multi-site contact centre. If a request gets no response, or status 503 or \
+     504, retry it unchanged: retries are idempotent until five minutes after the contact \
+     closes, or until 100,000 more contacts have closed. After that, or with a renewed API key, \
+     a retried `POST` enqueues the contact again, and so does a late `PUT`. Job queues that \
+     retry for hours should use `PUT` with their own ID, and check with `GET` first.";
+const SESSION: &str = "Session cookie of a user signed in to the gateway's web app. It allows reads and changes to \
+     agent states. The cookie is named `__Secure-qc_session` with gateways at several sites, and \
+     `qc_session` without HTTPS.";
+const STATUSES: &str = "400 malformed request · 401 missing or invalid API key · 403 the key's principal lacks the \
+     role · 404 not found · 408 timed out reading the body · 409 or 422 rejected, see the code · \
+     410 the events are no longer retained · 429 too many requests, see `Retry-After` · 502 a \
+     node failed, safe to retry · 503 cluster unavailable, nothing was changed, see \
+     `Retry-After` · 504 outcome unknown, retry the request.";
 
 /// Returns the OpenAPI document as JSON.
 pub fn openapi() -> &'static str {
@@ -57,15 +59,15 @@ fn document() -> Value {
             "event": {
                 "post": {
                     "operationId": "takeEvent",
-                    "summary": "What your program is sent if it has a webhook: one event",
+                    "summary": "One event, delivered to a registered webhook",
                     "security": [],
                     "requestBody": {
                         "required": true,
                         "content": { "application/cloudevents+json": { "schema": event } },
                     },
                     "responses": {
-                        "2XX": { "description": "You have it. After most other answers it is sent again." },
-                        "410": { "description": "You want no more events." },
+                        "2XX": { "description": "The event was received. Most other responses cause a redelivery." },
+                        "410": { "description": "The receiver wants no further events." },
                     },
                 },
             },
@@ -75,7 +77,7 @@ fn document() -> Value {
                 "key": {
                     "type": "http",
                     "scheme": "bearer",
-                    "description": "A key of `quorumcall identity key add`.",
+                    "description": "An API key created with `quorumcall identity key add`.",
                 },
                 "session": {
                     "type": "apiKey",
@@ -135,12 +137,13 @@ fn parameters(route: &Route) -> Vec<Value> {
     let text = || json!({ "type": "string" });
     let in_path = route.path.split(['{', '}']).skip(1).step_by(2).map(|name| {
         let about = match name {
-            "code" => "The `code` of a problem.",
+            "code" => "The `code` field of a problem response.",
             "contact" => {
-                "The id that your program has for it: 1 to 128 printable ASCII characters without spaces."
+                "The client's own ID for the contact: 1 to 128 printable ASCII characters \
+                 without spaces."
             }
-            "webhook" => "Its id: small letters, digits and `.`, `_`, `-`.",
-            _ => "Its id.",
+            "webhook" => "Webhook ID: lower-case letters, digits, `.`, `_` and `-`.",
+            _ => "Resource ID.",
         };
         json!({ "name": name, "in": "path", "required": true, "description": about, "schema": text() })
     });
@@ -151,15 +154,15 @@ fn parameters(route: &Route) -> Vec<Value> {
     let in_head = match route.does {
         Does::Asks(Asks::AddContact) => Some((
             "Idempotency-Key",
-            "A text of your own: a repeat with the same one puts nothing in again.",
+            "A unique string chosen by the client. A retry with the same key does not enqueue \
+             the contact again.",
         )),
         Does::Asks(Asks::Supervises(_) | Asks::PutWebhook | Asks::DeleteWebhook) => Some((
             "Idempotency-Key",
-            "A text of your own: for ten minutes, a repeat of the same request with the same one changes nothing.",
+            "A unique string chosen by the client. For ten minutes, retrying the same request \
+             with the same key has no further effect.",
         )),
-        Does::Asks(Asks::Watch) => {
-            Some(("Last-Event-ID", "The id of the last event that you have."))
-        }
+        Does::Asks(Asks::Watch) => Some(("Last-Event-ID", "ID of the last event received.")),
         _ => None,
     };
     let in_head = in_head.map(|(name, about)| {

@@ -18,21 +18,19 @@ const MARK: &[u8] = "\u{feff}".as_bytes();
 /// Returns a header's value, if present.
 pub(super) fn text<'a>(headers: &'a HeaderMap, name: &str) -> Result<Option<&'a str>, Problem> {
     let text = headers.get(name).map(|value| value.to_str()).transpose();
-    text.map_err(|_| {
-        Problem::bad_request(format!("the header {name} has other characters than ASCII"))
-    })
+    text.map_err(|_| Problem::bad_request(format!("header {name} contains non-ASCII characters")))
 }
 
 /// Returns a request's bearer API key (RFC 6750).
 pub(super) fn key(headers: &HeaderMap) -> Result<ProgramKey, Problem> {
     let refused = |code, why| Problem::new(StatusCode::UNAUTHORIZED, code, why);
     let Some(header) = headers.get(AUTHORIZATION) else {
-        return Err(refused("key-missing", "send your key: `Authorization: Bearer qc_…`"));
+        return Err(refused("key-missing", "an API key is required: `Authorization: Bearer qc_…`"));
     };
     let bearer = header.to_str().ok().and_then(|header| header.split_once(' '));
     let secret = bearer.filter(|(scheme, _)| scheme.eq_ignore_ascii_case("bearer"));
     let key = secret.and_then(|(_, secret)| ProgramKey::parse(secret.trim()));
-    key.ok_or_else(|| refused("key-not-good", "this is no key of a program, which begins with qc_"))
+    key.ok_or_else(|| refused("key-not-good", "malformed API key: API keys begin with qc_"))
 }
 
 /// Returns a request's idempotency key (draft-ietf-httpapi-idempotency-key-header), quoted or not.
@@ -45,7 +43,9 @@ pub(super) fn idempotency_key(headers: &HeaderMap) -> Result<Option<&str>, Probl
 /// Parses a timestamp into log time.
 pub(super) fn parse_time(text: &str) -> Result<u64, Problem> {
     let at = text.parse::<Timestamp>().map_err(|_| {
-        Problem::bad_request(format!("{text:?} is no time: write it as 2026-12-21T18:30:00Z"))
+        Problem::bad_request(format!(
+            "{text:?} is not a valid timestamp: use the format 2026-12-21T18:30:00Z"
+        ))
     })?;
     // Log time cannot represent times before 1970.
     Ok(u64::try_from(at.as_millisecond()).unwrap_or(0))
@@ -59,12 +59,14 @@ pub(super) async fn read(body: Incoming) -> Result<Bytes, Problem> {
             Ok(if body.starts_with(MARK) { body.slice(MARK.len()..) } else { body })
         }
         Ok(Err(error)) if error.is::<LengthLimitError>() => {
-            let why = format!("a body has at most {} bytes", limits::BODY_BYTES_MAX);
+            let why = format!("the request body must not exceed {} bytes", limits::BODY_BYTES_MAX);
             Err(Problem::new(StatusCode::PAYLOAD_TOO_LARGE, "body-too-large", why))
         }
-        Ok(Err(_)) => Err(Problem::bad_request("the body broke off")),
-        Err(_) => {
-            Err(Problem::new(StatusCode::REQUEST_TIMEOUT, "bad-request", "the body took too long"))
-        }
+        Ok(Err(_)) => Err(Problem::bad_request("the request body is incomplete")),
+        Err(_) => Err(Problem::new(
+            StatusCode::REQUEST_TIMEOUT,
+            "bad-request",
+            "timed out reading the request body",
+        )),
     }
 }

@@ -32,17 +32,17 @@ pub(super) struct Problem {
     allow: Option<String>,
 }
 
-/// RFC 9457.
+/// Problem details (RFC 9457).
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "Problem")]
 pub(super) struct Told {
-    /// A page that says what it means and what to do.
+    /// URL of a page that explains the error and its remedy.
     #[serde(rename = "type")]
     page: String,
     status: u16,
     code: String,
     detail: String,
-    /// What the detail of a refusal names, by the names that the page of its code has.
+    /// Values mentioned in a rejection's detail, keyed by the names on its code's page.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     values: BTreeMap<String, String>,
 }
@@ -61,8 +61,8 @@ impl Problem {
     /// Creates the problem for a missing idempotency key, without which a retry is
     /// indistinguishable from a new contact.
     pub fn no_idempotency_key() -> Self {
-        let why = "send an `Idempotency-Key` of your own, and the same one when you repeat the request; or put the contact \
-                   in under an id of yours: PUT /v1/contacts/ID";
+        let why = "send a unique `Idempotency-Key` and reuse it on retries, or enqueue the \
+                   contact under your own ID: PUT /v1/contacts/ID";
         Self::new(StatusCode::BAD_REQUEST, "idempotency-key-missing", why)
     }
 
@@ -87,7 +87,7 @@ impl Problem {
     }
 
     pub fn unavailable() -> Self {
-        let detail = "the cluster does not answer now; nothing was done";
+        let detail = "the cluster is unavailable; nothing was done";
         let unavailable = Self::new(StatusCode::SERVICE_UNAVAILABLE, "unavailable", detail);
         Self { retry_after: Some(1), ..unavailable }
     }
@@ -95,14 +95,15 @@ impl Problem {
     /// Adds an explanation, if the cluster did not respond, that the gateway's site is partitioned.
     pub fn on_island(mut self, site: &str) -> Self {
         if matches!(self.code.as_str(), "unavailable" | "outcome-unknown") {
-            self.detail +=
-                &format!(". {site} is cut off from the other cities: ask a gateway elsewhere");
+            self.detail += &format!(
+                ". {site} is partitioned from the other sites: use a gateway at another site"
+            );
         }
         self
     }
 
     pub fn wrong_method(allow: String) -> Self {
-        let detail = format!("this path takes {allow}");
+        let detail = format!("allowed methods for this path: {allow}");
         let wrong = Self::new(StatusCode::METHOD_NOT_ALLOWED, "method-not-allowed", detail);
         Self { allow: Some(allow), ..wrong }
     }
@@ -212,20 +213,21 @@ impl From<ClientError> for Problem {
             }
             // The nodes' messages contain their addresses, which must not leak.
             ClientError::Unavailable { .. } | ClientError::NotYet { .. } => {
-                tracing::debug!(%error, "the cluster does not answer");
+                tracing::debug!(%error, "the cluster is not responding");
                 Self::unavailable()
             }
             ClientError::Unknown { .. } => {
-                tracing::debug!(%error, "an outcome is not known");
-                let detail = "it may have been done, or be done yet: repeat the request with the same key and the same body";
+                tracing::debug!(%error, "request outcome unknown");
+                let detail = "the request may have taken effect, or may still do so: retry it with the \
+                     same key and body";
                 Self::new(StatusCode::GATEWAY_TIMEOUT, "outcome-unknown", detail)
             }
             error => {
-                tracing::warn!(%error, "a node could not answer");
+                tracing::warn!(%error, "node failed to process the request");
                 Self::new(
                     StatusCode::BAD_GATEWAY,
                     "node-failed",
-                    "a node could not answer; its log says why",
+                    "a node failed to process the request; see its log",
                 )
             }
         }

@@ -18,12 +18,10 @@ impl Query {
             let name = percent_decode(&name.replace('+', " "))?;
             let value = percent_decode(&value.replace('+', " "))?;
             if !known.iter().any(|known| known.name == name) {
-                return Err(Problem::bad_request(format!(
-                    "the parameter {name:?} is unknown here"
-                )));
+                return Err(Problem::bad_request(format!("unknown parameter {name:?}")));
             }
             if parameters.insert(name.clone(), value).is_some() {
-                return Err(Problem::bad_request(format!("the parameter {name:?} is there twice")));
+                return Err(Problem::bad_request(format!("duplicate parameter {name:?}")));
             }
         }
         Ok(Self(parameters))
@@ -37,7 +35,7 @@ impl Query {
     pub fn number<T: FromStr + Default>(&self, name: &str) -> Result<T, Problem> {
         let Some(text) = self.text(name) else { return Ok(T::default()) };
         let wrong =
-            |_| Problem::bad_request(format!("the parameter {name:?} is a number, not {text:?}"));
+            |_| Problem::bad_request(format!("parameter {name:?} must be a number, not {text:?}"));
         text.parse().map_err(wrong)
     }
 
@@ -47,7 +45,7 @@ impl Query {
             Some("true") => Ok(true),
             Some("false") | None => Ok(false),
             Some(text) => {
-                let why = format!("the parameter {name:?} is true or false, not {text:?}");
+                let why = format!("parameter {name:?} must be true or false, not {text:?}");
                 Err(Problem::bad_request(why))
             }
         }

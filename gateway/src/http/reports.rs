@@ -29,13 +29,13 @@ use super::visit::Visit;
 /// seconds.
 const REPORT_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// What happened in some time.
+/// Statistics for a period.
 #[derive(Serialize, JsonSchema)]
 #[schemars(description = "")]
 pub(super) struct Report {
-    /// By interval, then by id. Whoever did nothing has none.
+    /// Rows sorted by interval, then by ID. Rows without activity are omitted.
     rows: Vec<ReportRow>,
-    /// Whether the node that answered may lack records of that time: numbers may be too small.
+    /// Whether the responding node may lack records for the period, so that counts may be too low.
     incomplete: bool,
     as_of: Option<Time>,
 }
@@ -45,23 +45,24 @@ pub(super) struct Report {
 #[schemars(inline, description = "")]
 pub(super) struct ClosedContacts {
     contacts: Vec<ClosedContact>,
-    /// For the next page, as `after`. Null: there is nothing more. A page with few contacts, or none, may have one.
+    /// Cursor to pass as `after` for the next page; null on the last page. A short or empty page
+    /// may still have one.
     next: Option<String>,
-    /// Whether the node that answered may lack records, or later additions to them.
+    /// Whether the responding node may lack records or their amendments.
     incomplete: bool,
-    /// Contacts of that time which were closed earlier are deleted, as their records are not kept for longer. Reports still
-    /// count them. Null: none are.
+    /// Contacts of the period that closed before this time have been deleted under the retention
+    /// policy, but still count in reports; null if none were.
     deleted_before: Option<Time>,
 }
 
-/// A closed contact, as `quorumcall report contacts` has it.
+/// A closed contact, as shown by `quorumcall report contacts`.
 #[derive(Serialize, JsonSchema)]
 struct ClosedContact {
     contact: String,
     #[serde(flatten)]
     record: record::ClosedContact,
     attributes: Attributes,
-    /// What became known afterwards.
+    /// Amendments made after the contact closed.
     #[serde(serialize_with = "without_nulls")]
     #[schemars(transform = never_null)]
     amendments: Vec<Amendment>,
@@ -114,13 +115,13 @@ impl Visit {
         let page = page.map_err(|error| match error {
             // The other parameters were accepted for the first page, so `after` must be at fault.
             ClientError::Failed { code: Code::InvalidArgument, message } if ask.after.is_some() => {
-                Problem::bad_request(format!("the parameter \"after\": {message}"))
+                Problem::bad_request(format!("invalid parameter \"after\": {message}"))
             }
             error => error.into(),
         })?;
         if (ask.text.is_some() || ask.disposition.is_some()) && !page.has_looked {
-            let why =
-                "nodes of the release before cannot look for words and results: finish the upgrade";
+            let why = "nodes of the previous release cannot search by text or disposition: complete \
+                 the upgrade";
             return Err(Problem::new(StatusCode::CONFLICT, "needs-upgrade", why));
         }
         let list = ClosedContacts {
@@ -141,7 +142,7 @@ impl Visit {
         // A centre without a time zone uses UTC.
         let zone = if zone.is_empty() { Ok(TimeZone::UTC) } else { TimeZone::get(&zone) };
         let zone = zone.map_err(|error| {
-            let why = format!("the time zone of the reporting days cannot be read: {error}");
+            let why = format!("cannot load the reporting time zone: {error}");
             Problem::new(StatusCode::BAD_GATEWAY, "node-failed", why)
         })?;
         period.range(&zone, now)

@@ -90,7 +90,7 @@ impl Server {
                 (what, viewer.ok_or_else(Problem::not_signed_in)?)
             }
             (Does::Sits(_) | Does::Wallboard(_), None) => {
-                return Err(Problem::not_found("this gateway has no pages"));
+                return Err(Problem::not_found("the web app is not enabled on this gateway"));
             }
             (Does::Asks(what), _) => (what, self.bearer(route, &head)?),
         };
@@ -137,7 +137,7 @@ impl Server {
             None => Bearer::Program(key(&head.headers)?),
         };
         if route.requires_session() && matches!(bearer, Bearer::Program(_)) {
-            let why = "keys of programs cannot do this: it is for people who have signed in";
+            let why = "this operation requires a signed-in user, not an API key";
             return Err(Problem::new(StatusCode::FORBIDDEN, "not-permitted", why));
         }
         Ok(bearer)
@@ -155,7 +155,7 @@ impl Server {
         if !key.is_session() || self.usage.knows(key) {
             return Ok(None);
         }
-        let why = "many people come from another gateway at this moment: try again";
+        let why = "too many sessions from another gateway are being verified: try again";
         turn(&self.newcomers, limits::SESSION_LOOKUP_WAIT, why).await.map(Some)
     }
 
@@ -190,7 +190,7 @@ impl Server {
             // These have their own limits.
             Asks::Watch | Asks::GetReport(_) => None,
             _ if head.method == Method::GET => {
-                let why = "this gateway answers many other reads: ask again in a moment";
+                let why = "this gateway is handling too many reads: retry shortly";
                 Some(turn(&self.reads, limits::READ_WAIT, why).await?)
             }
             _ => None,
@@ -221,7 +221,7 @@ impl Server {
             Asks::ListSites => visit.list_sites().await,
             Asks::GetSite => visit.get_site(name).await,
             Asks::GetReport(subject) => {
-                let why = "this gateway is making other reports: ask again in a moment";
+                let why = "this gateway is busy generating other reports: retry shortly";
                 let permit = turn(&self.reports, limits::REPORT_WAIT, why).await?;
                 let (head, body) = visit.get_report(subject, query).await?.into_parts();
                 let Ok(report) = body.collect().await;
@@ -244,8 +244,12 @@ impl Server {
                 let wanted = Wanted::parse(last, query.text("about"))?;
                 let permit = self.streams.take(&visit.key.public()).map_err(|full| {
                     let why = match full {
-                        Full::PerHolder => "this key has 8 event streams open: close one",
-                        Full::All => "this gateway has no more event streams: ask another one",
+                        Full::PerHolder => {
+                            "this API key already has 8 open event streams: close one first"
+                        }
+                        Full::All => {
+                            "this gateway has reached its event stream limit: use another gateway"
+                        }
                     };
                     Problem::too_many(why, Duration::from_secs(1))
                 })?;
@@ -257,7 +261,8 @@ impl Server {
     /// Returns an error code's help page, to which a problem's `type` links.
     fn page(&self, code: &str) -> Result<Response<Body>, Problem> {
         let page = (self.explain)(code);
-        let page = page.ok_or_else(|| Problem::not_found(format!("there is no error {code:?}")))?;
+        let page =
+            page.ok_or_else(|| Problem::not_found(format!("unknown error code {code:?}")))?;
         Ok(answer(StatusCode::OK, "text/markdown; charset=utf-8", whole(page)))
     }
 }

@@ -351,7 +351,7 @@ pub(super) fn find(
     match there.iter().find(|(route, _)| route.methods().contains(&method.as_str())) {
         Some((route, name)) => Ok((*route, percent_decode(name)?)),
         None if there.is_empty() => {
-            Err(Problem::not_found("no such path: /v1/openapi.json has all"))
+            Err(Problem::not_found("path not found: see /v1/openapi.json for all paths"))
         }
         None => {
             let methods: Vec<_> =
@@ -364,7 +364,7 @@ pub(super) fn find(
 /// Percent-decodes a URL component.
 pub(super) fn percent_decode(part: &str) -> Result<String, Problem> {
     let text = percent_decode_str(part).decode_utf8();
-    text.map(String::from).map_err(|_| Problem::bad_request("the URL is no UTF-8"))
+    text.map(String::from).map_err(|_| Problem::bad_request("the URL is not valid UTF-8"))
 }
 
 #[cfg(test)]

@@ -24,50 +24,50 @@ use super::visit::Visit;
 /// An agent's grade for each queue.
 pub(super) type Grades = BTreeMap<String, Grade>;
 
-/// Other queues for an agent.
+/// A move of an agent to other queues.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(inline, description = "")]
 pub(super) struct Move {
-    /// All queues that the agent serves then, with the grade of each.
+    /// All queues that the agent will serve, each with a grade.
     queues: Grades,
-    /// The city that the agent belongs to in reports. null: as it is.
+    /// The agent's home site in reports; null leaves it unchanged.
     home_site: Option<String>,
-    /// For how long. null: for good.
+    /// Duration of the move; null for a permanent move.
     for_ms: Option<u64>,
-    /// That of the agent when this was planned. If it has changed, nothing is done.
+    /// Expected revision of the agent. The request is rejected if it has changed.
     revision: u64,
-    /// Why, for the audit trail.
+    /// Reason for the audit log.
     reason: String,
 }
 
-/// The end of something before its time: of a move, or of the closure of a queue.
+/// A request to end an agent's move or a queue's closure early.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(inline, description = "")]
 pub(super) struct EarlyEnd {
-    /// That of the agent or queue when this was planned. If it has changed, nothing is done.
+    /// Expected revision of the agent or queue. The request is rejected if it has changed.
     pub revision: u64,
-    /// Why, for the audit trail.
+    /// Reason for the audit log.
     pub reason: Option<String>,
 }
 
-/// A phone from which a supervisor listens.
+/// The phone from which a supervisor monitors a call.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(inline, description = "")]
 pub(super) struct Ear {
-    /// Its name in the telephone system of its city, or a number with `+`.
+    /// Name of the phone in its site's PBX, or a number beginning with `+`.
     phone: String,
-    /// The city of the phone.
+    /// Site of the phone.
     site: String,
     #[serde(default)]
     how: How,
-    /// Why, for the audit trail.
+    /// Reason for the audit log.
     reason: String,
 }
 
-/// Who hears the supervisor: nobody, the agent alone, or all.
+/// Who can hear the supervisor: nobody (monitor), the agent only (whisper), or everyone (barge).
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 #[schemars(inline)]
@@ -86,7 +86,7 @@ fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
 /// Validates a mandatory reason.
 pub(super) fn needed(reason: String) -> Result<Option<String>, Problem> {
     match reason.is_empty() {
-        true => Err(Problem::bad_request("this needs a `reason`, for the audit trail")),
+        true => Err(Problem::bad_request("a `reason` is required for the audit log")),
         false => Ok(Some(reason)),
     }
 }

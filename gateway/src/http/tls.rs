@@ -49,12 +49,15 @@ impl Certificates {
             held.changed = now;
             match read(&self.files) {
                 Ok(config) => {
-                    tracing::info!("the certificate for HTTPS was renewed");
+                    tracing::info!("HTTPS certificate reloaded");
                     held.config = config;
                 }
                 // One of the two files may still be missing.
                 Err(why) => {
-                    tracing::warn!(why, "the new certificate cannot be used; the old one stays")
+                    tracing::warn!(
+                        why,
+                        "the new HTTPS certificate is unusable; keeping the current one"
+                    )
                 }
             }
         }

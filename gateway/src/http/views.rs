@@ -37,7 +37,7 @@ pub(super) fn now_ms() -> u64 {
     now.as_millis() as u64
 }
 
-/// A time in RFC 3339.
+/// An RFC 3339 timestamp.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(inline, extend("format" = "date-time"))]
 pub(super) struct Time(String);
@@ -52,8 +52,8 @@ pub(super) fn outcome(outcome: stored::Outcome) -> String {
     Outcome::from(outcome).0
 }
 
-/// What your program wants to see beside the contact, at most 4,096 bytes together. `from` and `customer` find earlier contacts
-/// of the same customer.
+/// Custom data attached to the contact, at most 4,096 bytes in total. `from` and `customer` link it
+/// to the customer's earlier contacts.
 #[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[schemars(inline, extend("maxProperties" = ATTRIBUTES_MAX))]
 pub(super) struct Attributes(pub BTreeMap<String, String>);
@@ -78,7 +78,7 @@ impl<T: JsonSchema> JsonSchema for AsOf<T> {
     /// Returns the response's schema, which may be a reference, with `as_of` added.
     fn json_schema(generator: &mut SchemaGenerator) -> Schema {
         let mut as_of = generator.subschema_for::<Option<Time>>();
-        as_of.insert("description".to_owned(), json!("The moment up to which this holds."));
+        as_of.insert("description".to_owned(), json!("The time at which this data was current."));
         let mut schema = generator.subschema_for::<T>();
         let fields = schema.ensure_object().entry("properties").or_insert_with(|| json!({}));
         fields["as_of"] = as_of.to_value();

@@ -14,7 +14,7 @@ use super::problem::Problem;
 use super::supervision::{EarlyEnd, needed};
 use super::visit::Visit;
 
-/// Another queue for a contact.
+/// A move of a contact to another queue.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(inline)]
@@ -23,7 +23,7 @@ pub(super) struct NewQueue {
     reason: Option<String>,
 }
 
-/// The end of a contact that nobody will answer.
+/// A request to remove an unanswered contact.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(inline)]
@@ -31,18 +31,18 @@ pub(super) struct Removal {
     reason: String,
 }
 
-/// The closure of a queue, whatever its opening hours say.
+/// A queue closure that overrides the opening hours.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 #[schemars(inline)]
 pub(super) struct Closure {
-    /// The time at which it ends by itself.
+    /// Time at which the queue reopens automatically.
     #[schemars(extend("format" = "date-time"))]
     until: String,
-    /// Whether those who wait are turned away, too.
+    /// Whether to reject the waiting contacts as well.
     #[serde(default)]
     flush: bool,
-    /// The revision of the queue that the supervisor has seen.
+    /// Expected revision of the queue.
     revision: u64,
     reason: String,
 }

@@ -90,7 +90,7 @@ impl Connection {
         let tries = allowed.into_iter().map(|address| Box::pin(connect(address, server.port)));
         let tries: Vec<_> = tries.collect();
         if tries.is_empty() {
-            let error = io::Error::other("it has no address");
+            let error = io::Error::other("the host name resolves to no address");
             return Err(refused.unwrap_or(NoAnswer::NoAddress { error }));
         }
         let unreachable = |error| NoAnswer::Unreachable { error };
@@ -183,9 +183,7 @@ pub(super) fn authorities() -> RootCertStore {
     let certificates = found.into_iter().flatten().map_while(Result::ok);
     authorities.add_parsable_certificates(certificates);
     if authorities.is_empty() {
-        tracing::debug!(
-            "no server outside can be asked over HTTPS: ca-certificates is not installed"
-        );
+        tracing::debug!("outbound HTTPS is unavailable: ca-certificates is not installed");
     }
     authorities
 }

@@ -71,23 +71,23 @@ pub(crate) struct Answer {
 /// The reason a request produced no response.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum NoAnswer {
-    #[error("no answer in time")]
+    #[error("no response before the timeout")]
     TimedOut,
-    #[error("the URL names no server")]
+    #[error("the URL has no host")]
     NoServer,
-    #[error("its name leads nowhere: {error}")]
+    #[error("failed to resolve the host name: {error}")]
     NoAddress { error: io::Error },
-    #[error("{address} is in a private network, and is not one of the addresses that may be asked")]
+    #[error("{address} is a private address and is not on the allow list")]
     Private { address: IpAddr },
-    #[error("{address} is no address of a server")]
+    #[error("{address} is not a valid server address")]
     Special { address: IpAddr },
-    #[error("{address} is not one of the addresses that may be asked over plain HTTP")]
+    #[error("{address} is not on the allow list for plain HTTP")]
     Plain { address: IpAddr },
-    #[error("no connection: {error}")]
+    #[error("failed to connect: {error}")]
     Unreachable { error: io::Error },
-    #[error("the connection broke: {error}")]
+    #[error("connection lost: {error}")]
     Broken { error: Box<dyn Error + Send + Sync> },
-    #[error("the answer has more than {max} bytes")]
+    #[error("the response exceeds {max} bytes")]
     TooLong { max: usize },
 }
 

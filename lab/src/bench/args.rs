@@ -22,23 +22,23 @@ const WAITING_MAX: i64 = 150_000;
 const CONTACTS_MAX: i64 = 100_000_000;
 pub(super) const DURATION_MAX: Millis = Millis::hours(1);
 
-/// What is measured.
+/// Workload to measure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Mode {
-    /// Whole contacts: one is put in and offered, an agent accepts and completes it.
+    /// Complete contacts: each is enqueued, offered, accepted and completed.
     Routed,
-    /// Single commands: contacts are put in, offered, and hang up; half of each.
+    /// Individual commands: half enqueue a contact, which is then offered, and half hang up.
     Commands,
 }
 
-/// How commands are sent.
+/// Transport for commands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Path {
-    /// Streams of commands, as front ends and desktop servers with much to do use them.
+    /// Command streams, as used by busy ingresses and desktop servers.
     Stream,
-    /// One call for each command.
+    /// One RPC per command.
     Unary,
-    /// A stream for each agent and one for the front end.
+    /// One stream per agent, and one for the ingress.
     Sessions,
 }
 
@@ -79,54 +79,54 @@ impl fmt::Display for ComparisonTarget {
 /// Arguments of `quorumcall bench`.
 #[derive(Clone, Debug, Args)]
 pub struct BenchArgs {
-    /// Ends after this number of contacts, instead of after the duration.
+    /// Stop after this many contacts instead of after the duration.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=CONTACTS_MAX as u64))]
     pub contacts: Option<u64>,
-    /// Contacts (or commands) in progress at the same time.
+    /// Number of contacts (or commands) in flight.
     #[arg(long, value_name = "K", default_value_t = 64, value_parser = clap::value_parser!(u64).range(1..=IN_FLIGHT_MAX as u64))]
     pub in_flight: u64,
-    /// Number of agents. With fewer agents than contacts in progress, contacts wait.
+    /// Number of agents. Contacts wait if there are fewer agents than contacts in flight.
     #[arg(long, value_name = "M", default_value_t = 1_000, value_parser = clap::value_parser!(u64).range(1..=AGENTS_MAX as u64))]
     pub agents: u64,
-    /// Contacts that wait meanwhile in queues without agents.
+    /// Number of background contacts waiting in unstaffed queues.
     #[arg(long, value_name = "N", default_value_t = 0, value_parser = clap::value_parser!(u64).range(0..=WAITING_MAX as u64))]
     pub waiting: u64,
-    /// Nodes of the cluster that is started for it, each in a city of its own.
+    /// Number of nodes in the temporary cluster, one per site.
     #[arg(long, value_name = "N", default_value_t = 3, conflicts_with = "identity", value_parser = clap::value_parser!(u64).range(1..=5))]
     pub nodes: u64,
-    /// The timing of these nodes. `city` finds a new leader soonest, `wan` endures the busiest machine.
+    /// Timing profile of the nodes: `city` fails over fastest, `wan` best tolerates a busy machine.
     #[arg(long, value_name = "city|metro|wan", value_parser = profile, default_value = "city", conflicts_with = "identity")]
     pub profile: &'static str,
-    /// How long is measured [default: 10s, or until --contacts are through].
+    /// Measurement duration [default: 10s, or until --contacts have completed].
     #[arg(long, value_name = "TIME", value_parser = parse_duration)]
     pub duration: Option<Duration>,
-    /// How long it runs before it is measured.
+    /// Warm-up time before the measurement.
     #[arg(long, value_name = "TIME", default_value = "1s", value_parser = parse_warm_up)]
     pub warm_up: Duration,
-    /// What is measured.
+    /// Workload to measure.
     #[arg(long, value_enum, default_value_t = Mode::Routed)]
     pub mode: Mode,
-    /// How commands are sent.
+    /// Transport for commands.
     #[arg(long, value_enum, default_value_t = Path::Stream)]
     pub path: Path,
-    /// Then runs at half of the rate that was reached, at even intervals, and reports the latencies
-    /// from the moment at which each should have begun.
+    /// Run a second phase paced at half the measured throughput, with latencies measured from each
+    /// scheduled start time.
     #[arg(long)]
     pub half_load: bool,
-    /// With --path sessions: all agents log in at one node, which is killed after the measurement;
-    /// reports how long it takes until all of them are back at others.
+    /// With --path sessions: log all agents in to one node, kill it after the measurement, and
+    /// report how long they take to reconnect to other nodes.
     #[arg(long, conflicts_with = "identity")]
     pub lose_node: bool,
-    /// Which cluster.
+    /// Cluster selection.
     #[command(flatten)]
     pub testbed: TestbedArgs,
-    /// How to print the result.
+    /// Output format.
     #[arg(short, long, value_parser = Output::without_markdown(), default_value = "json")]
     pub output: Output,
-    /// Measures another system with the same client: etcd=HOST:PORT or nats=HOST:PORT.
+    /// Another system to benchmark with the same client: etcd=HOST:PORT or nats=HOST:PORT.
     #[arg(long, value_name = "SYSTEM", hide = true)]
     pub against: Option<ComparisonTarget>,
-    /// Starts the nodes of another release instead: its `quorumcall`, or its `quorumcall-node`.
+    /// `quorumcall` or `quorumcall-node` binary of another release to run the nodes with.
     #[arg(long, value_name = "PROGRAM", hide = true, conflicts_with = "identity")]
     pub program: Option<PathBuf>,
 }

@@ -133,7 +133,7 @@ fn expect_success(answer: Option<Answer>) -> Result<Reply, Failure> {
         Some(Answer::Refused(refused)) => format!("{}: {}", refused.code, refused.message),
         Some(Answer::Unavailable(unavailable)) => unavailable.message,
         Some(Answer::Unknown(unknown)) => unknown.message,
-        None => "an answer that this program does not know".to_owned(),
+        None => "unrecognised response".to_owned(),
     };
     Err(no_result(tr!("bench-setup-failed", why = received(&why))))
 }

@@ -83,7 +83,12 @@ impl Load for Etcd {
         let answer = put(self.connections[at].clone(), request);
         self.under_way.push(Box::pin(async move {
             let answer = tokio::time::timeout(CALL_TIMEOUT, answer).await;
-            (due, answer.unwrap_or_else(|_| Err(Status::deadline_exceeded("no answer in time"))))
+            (
+                due,
+                answer.unwrap_or_else(|_| {
+                    Err(Status::deadline_exceeded("no response before the timeout"))
+                }),
+            )
         }));
     }
 

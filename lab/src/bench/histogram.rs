@@ -30,7 +30,7 @@ impl Latencies {
     pub(super) fn new() -> Self {
         let micros = Histogram::new_with_bounds(1, LATENCY_US_MAX, SIGNIFICANT_DIGITS);
         // Cannot fail: the bounds are valid constants.
-        Self { micros: micros.unwrap_or_else(|_| unreachable!("1 is less than an hour")) }
+        Self { micros: micros.unwrap_or_else(|_| unreachable!("the histogram bounds are valid")) }
     }
 
     /// Records a latency, saturating at one hour.

@@ -51,7 +51,8 @@ impl Nats {
     /// Connects and creates a stream.
     pub(super) async fn open(endpoint: &str) -> Result<Self, Failure> {
         let connecting = timeout(SETUP_TIMEOUT, TcpStream::connect(endpoint)).await;
-        let connection = connecting.map_err(|_| failed("no answer in time"))?.map_err(failed)?;
+        let connection =
+            connecting.map_err(|_| failed("no response before the timeout"))?.map_err(failed)?;
         connection.set_nodelay(true).map_err(failed)?;
         let name = format!("quorumcall-bench-{:08x}", rand::random::<u32>());
         let mut nats = Self {
@@ -89,7 +90,7 @@ impl Nats {
         self.publish(&subject, Instant::now(), payload.as_bytes());
         self.flush().await?;
         let answered = timeout(SETUP_TIMEOUT, self.next()).await;
-        answered.map_err(|_| failed(format!("no answer to {subject}")))?.map(drop)
+        answered.map_err(|_| failed(format!("no response to {subject}")))?.map(drop)
     }
 
     fn publish(&mut self, subject: &str, due: Instant, payload: &[u8]) {

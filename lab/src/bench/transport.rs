@@ -159,12 +159,13 @@ fn call(
             Command::Work(stored::WorkCommand { command: Some(Work::Complete(asked)) }) => {
                 WorkClient::new(channel).complete(asked).await
             }
-            _ => Err(Status::unimplemented("no load has such a command")),
+            _ => Err(Status::unimplemented("no workload sends this command")),
         }
     };
     Box::pin(async move {
         let answer = tokio::time::timeout(CALL_TIMEOUT, answer).await;
-        let answer = answer.map_err(|_| Status::deadline_exceeded("no answer in time"))?;
+        let answer =
+            answer.map_err(|_| Status::deadline_exceeded("no response before the timeout"))?;
         answer.map(Response::into_inner).map(|answer| (tag, answer))
     })
 }

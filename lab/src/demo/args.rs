@@ -16,49 +16,50 @@ use crate::testbed::profile;
 /// Arguments of `quorumcall demo`.
 #[derive(Clone, Debug, Args)]
 pub struct DemoArgs {
-    /// Without the console: tells what happens during --duration, then prints a summary.
+    /// Run without the console: print events for --duration, then a summary.
     #[arg(long)]
     pub headless: bool,
-    /// How long it runs: `30s`, `5m`. With --headless 30 s unless given, else until Ctrl-C.
+    /// Run time, such as `30s` or `5m`. Default: 30 s with --headless, otherwise until Ctrl-C.
     #[arg(long, value_name = "TIME")]
     pub duration: Option<Duration>,
-    /// The traffic: the same seed makes the same customers.
+    /// Random seed for the traffic: the same seed generates the same customers.
     #[arg(long, default_value_t = 1)]
     pub seed: u64,
-    /// Kills all processes of a city (or of the `leader`'s city) at this time: `lviv@10s`. May be
-    /// repeated.
+    /// Kill all processes of a site (or of the `leader`'s site) at the given time, such as
+    /// `lviv@10s`; repeatable.
     #[arg(long, value_name = "CITY@TIME")]
     pub kill: Vec<Moment>,
-    /// Starts the processes of a city that was killed: `lviv@20s`. May be repeated.
+    /// Restart a killed site at the given time, such as `lviv@20s`; repeatable.
     #[arg(long, value_name = "CITY@TIME")]
     pub restore: Vec<Moment>,
-    /// Cuts a city (or the `leader`'s) off from the others for 40 seconds: `lviv@5s`. It serves its own callers
-    /// meanwhile, and then gives them back. May be repeated.
+    /// Partition a site (or the `leader`'s site) for 40 seconds, such as `lviv@5s`. It serves its
+    /// own callers in island mode, then merges back; repeatable.
     #[arg(long, value_name = "CITY@TIME")]
     pub cut_off: Vec<Moment>,
-    /// The timing of the nodes. `city` finds a new leader soonest, `wan` endures the busiest machine. Unless given, `metro`, or
-    /// `wan` if this machine is busy.
+    /// Timing profile of the nodes: `city` fails over fastest, `wan` best tolerates a busy machine.
+    /// Default: `metro`, or `wan` if this machine is busy.
     #[arg(long, value_name = "city|metro|wan", value_parser = profile)]
     pub profile: Option<&'static str>,
-    /// Starts an Asterisk that takes calls: an agent answers your own SIP phone. Uses the one installed on this
-    /// machine, with files of its own; without one, the demo runs as usual.
+    /// Start Asterisk, so that you can call an agent from your own SIP phone. Uses the installed
+    /// Asterisk with a separate configuration; if none is installed, the demo runs without it.
     #[arg(long)]
     pub asterisk: bool,
-    /// The address of this machine at which that Asterisk listens, for phones on other machines: `192.168.1.20`.
-    /// Anyone who can reach it can call the queue. Unless given, only phones on this machine can.
+    /// Local address on which Asterisk listens for phones on other machines, such as
+    /// `192.168.1.20`. Anyone who can reach it can call the queue. By default, only phones on this
+    /// machine can call.
     #[arg(long, value_name = "ADDRESS", requires = "asterisk", value_parser = address)]
     pub asterisk_listen: Option<IpAddr>,
-    /// Keeps everything in this folder, which must be empty or not there yet. Unless given, a new one
-    /// among the temporary files, of which only the logs are kept.
+    /// Directory for all demo data, empty or not yet created. Default: a temporary directory, of
+    /// which only the logs are kept.
     #[arg(long, value_name = "DIR")]
     pub data: Option<PathBuf>,
-    /// How to print the summary. `json` implies --headless.
+    /// Output format of the summary; `json` implies --headless.
     #[arg(short, long, value_parser = Output::without_markdown(), default_value = "table")]
     pub output: Output,
-    /// The number of agents. Fewer make less work for a test.
+    /// Number of agents; fewer agents make tests lighter.
     #[arg(long, value_name = "N", hide = true, default_value_t = AGENTS_MAX, value_parser = clap::value_parser!(u8).range(1..))]
     pub agents: u8,
-    /// Says nothing on standard error while all goes well.
+    /// Print only problems on standard error.
     #[arg(short, long)]
     pub quiet: bool,
 }

@@ -163,7 +163,7 @@ impl Killer {
 
     /// Aborts a drill. Errors are ignored, because the drill also ends by itself.
     async fn abort_drill(&self, drill: Option<DrillId>) {
-        if let (Some(drill), Ok(why)) = (drill, Label::new("the demonstration ends")) {
+        if let (Some(drill), Ok(why)) = (drill, Label::new("the demo is ending")) {
             let command = DrillCommand::Abort { drill, why }.into();
             drop(self.client.administer(&command, REASON).await);
         }

@@ -211,9 +211,9 @@ impl Run<'_> {
 
     fn print_welcome(&self, welcome: &[String], out: &mut impl Write) -> Result<(), Failure> {
         let about = language::text(
-            "Three cities on this machine share one queue of contacts and one roster of agents.\n\
-             Five nodes keep them, each a process of its own; customers call, chat and lose\n\
-             patience, sixty agents answer. Whoever is free first answers, in whatever city.",
+            "Three sites on this machine share one contact queue and one roster of agents.\n\
+             Five nodes, each a separate process, replicate them. Customers call, chat and\n\
+             abandon; sixty agents answer. The first available agent at any site is chosen.",
         );
         let mut lines = vec![about.into_owned()];
         lines.extend_from_slice(welcome);

@@ -44,9 +44,7 @@ pub(super) async fn set_up(
             sites.extend(std::iter::repeat_n(site, nodes));
         }
         let plan = LocalPlan {
-            name: call
-                .as_ref()
-                .map_or("Three cities".into(), |call| format!("Three cities, {call}")),
+            name: call.as_ref().map_or("Three sites".into(), |call| format!("Three sites, {call}")),
             nodes: sites,
             profile: profile.unwrap_or_else(timing::profile),
             replay: false,

@@ -16,22 +16,22 @@ use crate::testbed::TestbedArgs;
 /// Arguments of `quorumcall replay`.
 #[derive(Debug, Args)]
 pub struct ReplayArgs {
-    /// The call log: a table of text with one call per line and a line above them that names the columns. Or an
-    /// Asterisk's `queue_log`, in any number of files: rotated, compressed with gzip, from several machines, or exported
-    /// from a database.
+    /// Call log: a delimited text file with a header row and one call per line, or any number of
+    /// Asterisk `queue_log` files (rotated, gzipped, from several machines, or exported from a
+    /// database).
     #[arg(value_name = "FILE", required = true)]
     pub files: Vec<PathBuf>,
     /// Encoding of the call log, such as `windows-1251`, if it is neither UTF-8 nor UTF-16.
     #[arg(long, value_name = "NAME", value_parser = parse_encoding)]
     pub encoding: Option<&'static Encoding>,
-    /// In this process, without a cluster.
+    /// Replay in-process, without a cluster.
     #[arg(long, conflicts_with_all = ["identity", "folder"])]
     pub local: bool,
-    /// Which cluster.
+    /// Cluster selection.
     #[command(flatten)]
     pub testbed: TestbedArgs,
-    /// The cities. Agents are sorted by name and assigned to them in turn, because a log names no
-    /// cities.
+    /// Sites to use. Call logs have no sites, so agents are sorted by name and assigned
+    /// round-robin.
     #[arg(
         long,
         value_name = "CITY,…",
@@ -40,17 +40,17 @@ pub struct ReplayArgs {
         value_parser = parse_city
     )]
     pub cities: Vec<SiteId>,
-    /// How many times faster than it happened, or `max`.
+    /// Speed-up factor relative to real time, or `max`.
     #[arg(long, value_name = "max|N", default_value_t = Speed::Max)]
     pub speed: Speed,
-    /// How to print the result.
+    /// Output format.
     #[arg(short, long, value_parser = Output::without_markdown(), default_value = "table")]
     pub output: Output,
-    /// Prints the history of one call. Its id is made of line, call id and date; of a `queue_log` it is the id of the
-    /// call.
+    /// Print the history of one call. The ID consists of the line, call ID and date; for a
+    /// `queue_log`, it is the call ID alone.
     #[arg(long, value_name = "CONTACT", value_parser = parse_contact)]
     pub explain: Option<ContactId>,
-    /// Prints the contact centre that the log makes, as a centre.toml, and replays nothing.
+    /// Print the configuration derived from the log as a centre.toml, without replaying.
     #[arg(long)]
     pub print_centre: bool,
 }

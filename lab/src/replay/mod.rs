@@ -169,8 +169,8 @@ fn check_cities(cities: &[SiteId]) -> Result<(), Failure> {
 fn centre_comment(from: &str) -> String {
     let from: String = from.chars().map(|c| if c.is_control() { '?' } else { c }).collect();
     format!(
-        "# The contact centre of {from}.\n\
-         # The log knows no cities: agents are sorted by name and dealt to the sites in turn.\n"
+        "# Contact centre derived from {from}.\n\
+         # The log has no sites: agents are sorted by name and assigned to sites round-robin.\n"
     )
 }
 

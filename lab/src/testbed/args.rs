@@ -5,17 +5,18 @@ use std::path::PathBuf;
 use clap::Args;
 use language::tr;
 
-/// Which cluster to use. Without these one is founded on this machine and removed afterwards.
+/// Cluster to use. By default, a temporary cluster is bootstrapped on this machine and removed
+/// afterwards.
 #[derive(Clone, Debug, Default, Args)]
 pub struct TestbedArgs {
-    /// A node of a running cluster; repeatable. Default: those the identity names.
+    /// Node of a running cluster; repeatable. Default: the nodes listed in the identity.
     #[arg(long = "endpoint", value_name = "HOST:PORT", requires = "identity")]
     pub endpoints: Vec<String>,
-    /// Uses a running cluster, as this admin. The other identities are read from
-    /// the same folder, named PRINCIPAL.identity.
+    /// Admin identity for a running cluster. Other identities are read from PRINCIPAL.identity in
+    /// the same directory.
     #[arg(long, value_name = "FILE")]
     pub identity: Option<PathBuf>,
-    /// Founds the cluster in this folder, which must be empty or not there yet, and leaves it there.
+    /// Directory in which to bootstrap the cluster, kept afterwards. It must be empty or not exist.
     #[arg(long, value_name = "FOLDER", conflicts_with = "identity")]
     pub folder: Option<PathBuf>,
 }

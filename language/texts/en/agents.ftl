@@ -2,95 +2,95 @@
 
 agent-change-failed = { $agent } was not { $done }
 agent-change-failed-many = { $agent } and { $others } more were not { $done }
-agent-change-impossible-remedy = leave this agent out; `quorumcall agent list` shows who is there
+agent-change-impossible-remedy = exclude this agent; `quorumcall agent list` shows who is logged in
 agent-change-outcome-unknown = whether { $agent } was { $done }
-agent-change-stale-remedy = look again at the agents that are left, then decide
+agent-change-stale-remedy = review the remaining agents before retrying
 agent-done-logged-out = logged out
 agent-done-moved-back = moved back
-agent-done-not-ready = made not ready
-agent-done-ready = made ready
+agent-done-not-ready = set to not ready
+agent-done-ready = set to ready
 agent-end-move-confirm = { $count ->
-    [one] Move { $count } agent back?
-   *[other] Move { $count } agents back?
+    [one] Move { $count } agent back to the usual queues?
+   *[other] Move { $count } agents back to their usual queues?
 }
-agent-end-move-failed = nobody was moved back
+agent-end-move-failed = no agents were moved back
 agent-history-ongoing = { $duration } so far
-agent-list-more = { $shown } of { $total } agents; more with --after { $next }
+agent-list-more = showing { $shown } of { $total } agents; next page: --after { $next }
 agent-log-out-confirm = { $count ->
     [one] Log out { $count } agent?
    *[other] Log out { $count } agents?
 }
 agent-log-out-confirm-busy = { $count ->
-    [one] Log out { $count } agent, { $talking } IN CONVERSATION?
-   *[other] Log out { $count } agents, { $talking } IN CONVERSATION?
+    [one] Log out { $count } agent ({ $talking } IN CONVERSATION)?
+   *[other] Log out { $count } agents ({ $talking } IN CONVERSATION)?
 }
-agent-log-out-failed = nobody was logged out
+agent-log-out-failed = no agents were logged out
 agent-monitor-ambiguous = { $agent } is in { $count } conversations: { $contacts }
-agent-monitor-failed = no phone rings
-agent-monitor-failed-remedy = name one with --contact; `quorumcall agent show` lists them
-agent-monitor-no-conversation = { $agent } is in no conversation
-agent-monitor-ringing-barge = { $phone } at { $site } rings, to barge in { $contact } of { $agent }
-agent-monitor-ringing-listen = { $phone } at { $site } rings, to listen in { $contact } of { $agent }
-agent-monitor-ringing-whisper = { $phone } at { $site } rings, to whisper in { $contact } of { $agent }
-agent-monitor-wrong-contact = { $agent } is not in conversation with { $contact }, but with { $others }
+agent-monitor-failed = cannot start monitoring
+agent-monitor-failed-remedy = choose a contact with --contact; `quorumcall agent show` lists them
+agent-monitor-no-conversation = { $agent } is not in a conversation
+agent-monitor-ringing-barge = calling { $phone } at { $site }: answer to barge in on contact { $contact } with { $agent }
+agent-monitor-ringing-listen = calling { $phone } at { $site }: answer to monitor { $agent } on contact { $contact }
+agent-monitor-ringing-whisper = calling { $phone } at { $site }: answer to whisper to { $agent } on contact { $contact }
+agent-monitor-wrong-contact = { $agent } is handling { $others }, not { $contact }
 agent-move-confirm = { $count ->
     [one] Move { $count } agent to { $queues } { $span }?
    *[other] Move { $count } agents to { $queues } { $span }?
 }
 agent-move-confirm-queues-site = { $count ->
-    [one] Move { $count } agent to { $queues }, counted for { $site }, { $span }?
-   *[other] Move { $count } agents to { $queues }, counted for { $site }, { $span }?
+    [one] Move { $count } agent to { $queues } (reporting site { $site }) { $span }?
+   *[other] Move { $count } agents to { $queues } (reporting site { $site }) { $span }?
 }
 agent-move-confirm-site = { $count ->
-    [one] Move { $count } agent, counted for { $site }, { $span }?
-   *[other] Move { $count } agents, counted for { $site }, { $span }?
+    [one] Move { $count } agent to reporting site { $site } { $span }?
+   *[other] Move { $count } agents to reporting site { $site } { $span }?
 }
-agent-move-failed = nobody was moved
-agent-move-invalid-grade = write QUEUE=N, with a grade from 1 to 10
-agent-move-not-in-queue = { $agent } does not serve { $queue }, so that there is nothing to replace
-agent-move-not-in-queue-remedy = leave --from out to replace all that they serve, or leave this agent out
-agent-move-replaces-existing = { $agent } is moved until { $until }; this takes its place
+agent-move-failed = no agents were moved
+agent-move-invalid-grade = expected QUEUE=N, where N is a grade from 1 to 10
+agent-move-not-in-queue = { $agent } does not serve { $queue }, so there is no queue to replace
+agent-move-not-in-queue-remedy = omit --from to replace all queues, or exclude this agent
+agent-move-replaces-existing = { $agent } already has a temporary move until { $until }, which this one replaces
 agent-move-summary = { $count ->
-    [one] { $count } agent moves
-   *[other] { $count } agents move
+    [one] { $count } agent to move
+   *[other] { $count } agents to move
 }
-agent-move-summary-expiry = back by themselves { $until }
-agent-move-summary-site = counted for { $site }
+agent-move-summary-expiry = reverts automatically { $until }
+agent-move-summary-site = reporting site { $site }
 agent-not-ready-confirm = { $count ->
-    [one] Make { $count } agent not ready?
-   *[other] Make { $count } agents not ready?
+    [one] Set { $count } agent to not ready?
+   *[other] Set { $count } agents to not ready?
 }
-agent-not-ready-failed = nobody was made not ready
+agent-not-ready-failed = no agents were set to not ready
 agent-plan-log-out-orphans = { $count ->
-    [one] offline; { $count } conversation goes on WITHOUT THE AGENT
-   *[other] offline; { $count } conversations go on WITHOUT THE AGENT
+    [one] offline; { $count } conversation continues WITHOUT THE AGENT
+   *[other] offline; { $count } conversations continue WITHOUT THE AGENT
 }
 agent-plan-not-logged-in = is not logged in
-agent-plan-pending-not-ready = not ready once free
-agent-plan-stale-conversation = { $agent } has begun a conversation since the plan was made
-agent-plan-unreachable = has lost the session, and is as before when it is back
+agent-plan-pending-not-ready = not ready after current contacts
+agent-plan-stale-conversation = { $agent } started a conversation after the plan was made
+agent-plan-unreachable = is unreachable, and resumes the previous state on reconnecting
 agent-ready-confirm = { $count ->
-    [one] Make { $count } agent ready?
-   *[other] Make { $count } agents ready?
+    [one] Set { $count } agent to ready?
+   *[other] Set { $count } agents to ready?
 }
-agent-ready-failed = nobody was made ready
-agent-selection-too-large = { $count } agents match, and at most { $max } are changed at once
-agent-selection-too-large-remedy = narrow the filter, and do it in parts
-agent-show-moved = until { $until }; counts for { $site } meanwhile
+agent-ready-failed = no agents were set to ready
+agent-selection-too-large = { $count } agents match, but at most { $max } can be changed at once
+agent-selection-too-large-remedy = narrow the filter and apply the change in batches
+agent-show-moved = until { $until }; reporting site { $site }
 agent-show-phone = { $phone } at { $site }
-agent-show-phone-only = { $phone } at { $site }, and no desktop
+agent-show-phone-only = { $phone } at { $site } (phone only)
 agent-show-session = at { $site }, on node { $node }
 agent-state-break = break: { $reason }
-agent-state-by-phone = by phone { $phone } at { $site }
+agent-state-by-phone = on phone { $phone } at { $site }
 agent-state-pending-not-ready = then not ready: { $why }
-duration-permanent = for good
-plan-stale-review-remedy = look again, then decide
+duration-permanent = permanently
+plan-stale-review-remedy = review the new plan before retrying
 queue-not-found-cause = the cluster has no queue with this id
-queue-not-found-remedy = `quorumcall queue list` shows what there is
-response-agent-without-name = has an agent without a name
-response-agent-without-site = has a conversation of an agent who works nowhere
-response-invalid-agent-id = has an agent of no proper name
-response-invalid-agent-queues = has an agent with queues of no proper name
-response-invalid-contact-id = has a contact of no proper name
-response-invalid-site-id = has a site of no name
-response-missing-agent = does not describe the agent
+queue-not-found-remedy = list queues with `quorumcall queue list`
+response-agent-without-name = contains an agent without a name
+response-agent-without-site = contains a conversation whose agent has no site
+response-invalid-agent-id = contains an invalid agent id
+response-invalid-agent-queues = contains an agent with invalid queue ids
+response-invalid-contact-id = contains an invalid contact id
+response-invalid-site-id = contains an invalid site id
+response-missing-agent = does not include the agent

@@ -1,53 +1,53 @@
 ### Audit log commands.
 
-audit-cursor-invalid-cause = it is not the cursor of an audit export
-audit-cursor-invalid-remedy = name another cursor file, or delete this one to export from the start
-audit-cursor-unwritable-warning = warning: { $file } cannot be written ({ $error }), so the export starts over after a rotation; use --cursor-file
-audit-entries-expired = Acts from before { $time } are deleted.
+audit-cursor-invalid-cause = the file is not an audit export cursor
+audit-cursor-invalid-remedy = specify another cursor file, or delete this one to export from the start
+audit-cursor-unwritable-warning = warning: cannot write { $file } ({ $error }), so the export will restart from the beginning after log rotation; use --cursor-file
+audit-entries-expired = Entries before { $time } have been deleted.
 audit-export-done = { $count ->
-    [one] { $count } act added to { $file }
-   *[other] { $count } acts added to { $file }
+    [one] appended { $count } audit entry to { $file }
+   *[other] appended { $count } audit entries to { $file }
 }
-audit-export-failed = no acts are written
-audit-export-foreign-file = its last line is no act of an audit trail
-audit-export-incomplete-cause = the nodes that answer lack some records of that time
-audit-export-incomplete-remedy = try again later, or ask another node, `--endpoint`; if no node has them any more, write what there is into another file: `quorumcall audit export - > FILE`
-audit-export-locked = another export writes it now
-audit-export-outdated-remedy = install the program of the cluster's release here
-audit-gap = the audit trail has a gap
-audit-gap-entries-missing = acts { $from } to { $to } are missing
-audit-gap-entry-altered = act { $number } is not as it was written
-audit-gap-entry-diverged = another act { $number } follows: the cluster began anew without its last acts
-audit-gap-entry-missing = act { $from } is missing
-audit-gap-remedy = if they were not deleted because of their age, export the trail from another node, `--endpoint`, and compare the files
-audit-invalid-request-id = write it in hex, as it was told
-audit-outcome-rejected = REFUSED { $code }
-audit-retention-shortened = Since { $since }, { $principal } has acts kept for { $kept } only.
-audit-syslog-send-failed = { $server } takes no acts
-audit-syslog-send-failed-remedy = check the address and the log server; these acts are sent again the next time
+audit-export-failed = no audit entries were exported
+audit-export-foreign-file = its last line is not an audit entry
+audit-export-incomplete-cause = the reachable nodes are missing some records for that period
+audit-export-incomplete-remedy = try again later, or query another node with `--endpoint`; if no node still has the records, export the rest to another file: `quorumcall audit export - > FILE`
+audit-export-locked = another export is writing to the file
+audit-export-outdated-remedy = install the same release as the cluster on this machine
+audit-gap = the audit log has a gap
+audit-gap-entries-missing = audit entries { $from } to { $to } are missing
+audit-gap-entry-altered = audit entry { $number } was altered after it was written
+audit-gap-entry-diverged = a different entry { $number } follows: the cluster was recovered without its latest audit entries
+audit-gap-entry-missing = audit entry { $from } is missing
+audit-gap-remedy = unless the entries have expired, export the audit log from another node with `--endpoint` and compare the files
+audit-invalid-request-id = expected a request id in hexadecimal
+audit-outcome-rejected = REJECTED { $code }
+audit-retention-shortened = On { $since }, { $principal } limited audit log retention to { $kept }.
+audit-syslog-send-failed = cannot send audit entries to { $server }
+audit-syslog-send-failed-remedy = check the address and the syslog server; the next export resends these entries
 audit-undo-confirm = { $count ->
-    [one] Take { $count } act back?
-   *[other] Take { $count } acts back?
+    [one] Undo { $count } change?
+   *[other] Undo { $count } changes?
 }
-audit-undo-incomplete = not all of it was taken back
-audit-undo-not-found = nothing that can be taken back was done under { $request }
-audit-undo-not-found-remedy = `quorumcall audit list` has the column UNDO; --since looks further back
-audit-undo-outcome-unknown = whether all of it was taken back
-audit-undo-superseded = left as { $who } has it
+audit-undo-incomplete = some changes were not undone
+audit-undo-not-found = request { $request } has no changes that can be undone
+audit-undo-not-found-remedy = check the UNDO column of `quorumcall audit list`, or search further back with --since
+audit-undo-outcome-unknown = whether all changes were undone
+audit-undo-superseded = skipped: since changed by { $who }
 audit-verify-compare-hint = Compare the last hash with that of entry { $last } in `quorumcall audit list -o json`.
 audit-verify-entries-missing = entries { $from } to { $to } are missing
 audit-verify-entry-missing = entry { $from } is missing
 audit-verify-failed = the audit export failed verification
 audit-verify-failed-remedy = keep these files, export the audit log to a new file, and compare the two
-audit-verify-field-altered = the field { $field } of entry { $number } was altered
+audit-verify-field-altered = field { $field } of entry { $number } was altered
 audit-verify-hash-mismatch = entry { $number } does not match its hash
-audit-verify-legacy-lines = lines without the bytes that their hash covers, as earlier releases wrote them: { $count }
+audit-verify-legacy-lines = lines in an older format that omits the hashed bytes: { $count }
 audit-verify-malformed-line = the line is not an exported audit entry
-audit-verify-no-entries = it has no verifiable entries
+audit-verify-no-entries = the export has no verifiable entries
 audit-verify-no-hash = the entry has no hash
 audit-verify-out-of-order = entry { $number } is repeated or out of order
 audit-verify-range-full = entries 1 to { $last }
 audit-verify-range-partial = entries { $first } to { $last }; EARLIER ENTRIES ARE NOT INCLUDED
-audit-verify-two-hashes = entry { $number } appears with two hashes, as after a restore from a backup
-audit-verify-undecodable = entry { $number } is damaged or of a later release
-response-empty-audit-entry = lists an act without saying which
+audit-verify-two-hashes = entry { $number } appears with two different hashes, which can happen after restoring a backup
+audit-verify-undecodable = entry { $number } is corrupt or from a newer release
+response-empty-audit-entry = contains an empty audit entry

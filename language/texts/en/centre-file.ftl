@@ -1,32 +1,32 @@
 ### Parsing, importing and applying centre.toml.
 
-apply-centre-invalid = { $file } makes no contact centre
-apply-change-failed = that of { $object } was not
-apply-change-partial = that of { $object } was made only in part
-apply-change-unknown = it is not known whether that of { $object } was
+apply-centre-invalid = { $file } does not define a valid contact centre
+apply-change-failed = the change to { $object } failed
+apply-change-partial = the change to { $object } was only partly applied
+apply-change-unknown = the outcome of the change to { $object } is unknown
 apply-changes-applied = { $count ->
-    [one] { $count } change made
-   *[other] { $count } changes made
+    [one] { $count } change applied
+   *[other] { $count } changes applied
 }
 apply-changes-partly-applied = { $count ->
-    [one] { $count } change made, { $not_done } not
-   *[other] { $count } changes made, { $not_done } not
+    [one] { $count } change applied, { $not_done } not applied
+   *[other] { $count } changes applied, { $not_done } not applied
 }
-apply-confirm = Change { $cluster } ({ $summary })?
-apply-confirm-removal = Write `{ $words }` to change { $cluster } ({ $removal } GO):
-apply-conflict-remedy = somebody else changed it: look at the difference again, then decide
+apply-confirm = Apply changes to { $cluster } ({ $summary })?
+apply-confirm-removal = Type `{ $words }` to change { $cluster } (REMOVES { $removal }):
+apply-conflict-remedy = another user changed the object: review the diff again before retrying
 apply-count-added = { $count } added
 apply-count-changed = { $count } changed
 apply-count-removed = { $count } removed
 apply-count-renewed = { $count } renewed
-apply-file-empty-cause = it names nothing: no site, queue, agent or anything else
-apply-file-empty-remedy = see whether it was written whole: a disk may have been full
-apply-file-invalid = { $file } is no centre.toml
+apply-file-empty-cause = the file defines no sites, queues, agents or other objects
+apply-file-empty-remedy = check whether the file was truncated, for example by a full disk
+apply-file-invalid = { $file } is not a valid centre.toml
 apply-list-and-more = { $shown } and { $more } more
 apply-mass-removal-cause = the plan removes { $what }
-apply-mass-removal-remedy = see whether the file is whole, and look at the plan with `quorumcall diff --prune`; if it is meant, add --removes { $count }
-apply-no-changes = no changes: the centre is as { $file } says
-apply-not-confirmed-remedy = correct the file, or say what is asked for
+apply-mass-removal-remedy = check that the file is complete and review the plan with `quorumcall diff --prune`; if the removals are intended, add --removes { $count }
+apply-no-changes = no changes: the running configuration matches { $file }
+apply-not-confirmed-remedy = correct the file, or enter the requested confirmation
 apply-object-agent = agent { $id }
 apply-object-break = break { $id }
 apply-object-calendar = calendar { $id }
@@ -35,15 +35,15 @@ apply-object-principal = principal { $id }
 apply-object-queue = queue { $id }
 apply-object-site = site { $id }
 apply-object-skill = skill { $id }
-apply-outcome-skipped = not tried
-apply-overflow-loop-cause = queues would overflow in a circle: { $queues }
-apply-overflow-loop-remedy = let one of them overflow elsewhere, or not at all
-apply-own-principal-kept = kept: { $object }, which is you
-apply-partial-summary = { $done } of { $all } changes were made
-apply-principal-loses-access = { $principal } is CUT OFF, and needs a new certificate if it is ever put back
+apply-outcome-skipped = skipped
+apply-overflow-loop-cause = the queues' overflow targets form a loop: { $queues }
+apply-overflow-loop-remedy = change or remove the overflow target of one of these queues
+apply-own-principal-kept = kept { $object }: you cannot remove your own principal
+apply-partial-summary = { $done } of { $all } changes were applied
+apply-principal-loses-access = { $principal } LOSES ACCESS, and will need a new certificate if it is added again
 apply-rate-limit-cause = the plan has { $changes } changes, and below feature level 5 the cluster accepts only { $max } administrative requests in ten minutes
 apply-rate-limit-remedy = run `quorumcall cluster finalize-upgrade` first, or apply smaller files ten minutes apart
-apply-removal-count-mismatch = the plan removes { $count }, not { $said }
+apply-removal-count-mismatch = the number of removals in the plan is { $count }, not { $said }
 apply-removed-agents = { $gone } of { $all } agents
 apply-removed-breaks = { $gone } of { $all } breaks
 apply-removed-calendars = { $gone } of { $all } calendars
@@ -52,69 +52,69 @@ apply-removed-principals = { $gone } of { $all } principals
 apply-removed-queues = { $gone } of { $all } queues
 apply-removed-sites = { $gone } of { $all } sites
 apply-removed-skills = { $gone } of { $all } skills
-apply-retry-remedy = then apply the file again: changes that were made are not repeated
-apply-summary-mass-removal = { $summary }: { $most } GO
-apply-too-many-objects = more objects than a centre can have
-apply-unconfirmed-remedy = look at the plan with `quorumcall diff`, then apply it with --yes
-calendar-date-conflict = calendar { $id }: { $date } is a holiday and a special day
-calendar-field-missing = calendar { $id }: local hours need a { $field }
-calendar-holiday-special-conflict = no holiday is a special day
-calendar-hours-missing = calendar { $id }: write time_zone and [calendar.weekly] for local hours, or covers_until and open for instants
-calendar-hours-mixed = calendar { $id }: hours are either local (time_zone, weekly, holidays, special) or instants (covers_until, open)
+apply-retry-remedy = then apply the file again; completed changes are not repeated
+apply-summary-mass-removal = { $summary }: REMOVES { $most }
+apply-too-many-objects = the response exceeds the maximum number of objects in a centre
+apply-unconfirmed-remedy = review the plan with `quorumcall diff`, then apply it with --yes
+calendar-date-conflict = calendar { $id }: { $date } is both a holiday and a special day
+calendar-field-missing = calendar { $id }: local hours require { $field }
+calendar-holiday-special-conflict = a holiday cannot also be a special day
+calendar-hours-missing = calendar { $id }: set time_zone and [calendar.weekly] for local hours, or covers_until and open for absolute times
+calendar-hours-mixed = calendar { $id }: use either local hours (time_zone, weekly, holidays, special) or absolute times (covers_until, open), not both
 calendar-interval-reversed = interval { $number } ends before it starts
-calendar-intervals-overlap = interval { $second } starts before interval { $first } is over
+calendar-intervals-overlap = interval { $second } starts before interval { $first } ends
 calendar-opening-count = { $count ->
-    [one] { $count } opening
-   *[other] { $count } openings
+    [one] { $count } opening period
+   *[other] { $count } opening periods
 }
-config-duplicate-code-key = another one has this key
-config-duplicate-entry = { $entry } is there twice
-config-duplicate-entry-remedy = keep one entry of { $entry }
+config-duplicate-code-key = this key is already in use
+config-duplicate-entry = { $entry } is defined twice
+config-duplicate-entry-remedy = keep only one definition of { $entry }
 config-expected-or-keyword = { $error }, or "{ $word }"
-config-invalid-duration = { $text } is no duration: write a whole number and a unit (d, h, m, s, ms), such as "20s" or "1h30m"
-config-invalid-entry-remedy = correct the entry of { $entry }
-config-invalid-format = { $why }: write { $form }
-config-invalid-keyword = { $text } is no { $kind }: write one of { $words }
-config-invalid-priority = { $text } is no priority: write 0 to 9
-config-invalid-timestamp = { $text } is no instant: write date, time and offset, such as "2027-02-01T07:00:00Z", not before 1970
-config-limit-empty = the limit names nothing
-config-limit-without-roles = a group without roles has a limit
-config-object-not-serialisable = it cannot be written
-config-reporting-days-conflict = reporting days come from time_zone or from day_starts, not from both
-config-serialise-failed = the centre cannot be written: { $what }
+config-invalid-duration = invalid duration { $text }: expected a whole number and a unit (d, h, m, s, ms), such as "20s" or "1h30m"
+config-invalid-entry-remedy = fix the definition of { $entry }
+config-invalid-format = { $why }: expected { $form }
+config-invalid-keyword = invalid { $kind } { $text }: expected one of { $words }
+config-invalid-priority = invalid priority { $text }: expected 0 to 9
+config-invalid-timestamp = invalid timestamp { $text }: expected a date, time and offset, such as "2027-02-01T07:00:00Z", not before 1970
+config-limit-empty = the limit is empty
+config-limit-without-roles = a group without roles cannot have a limit
+config-object-not-serialisable = the object cannot be serialised
+config-reporting-days-conflict = set either time_zone or day_starts for reporting days, not both
+config-serialise-failed = cannot serialise the configuration: { $what }
 config-syntax-error = line { $line }, column { $column }: { $message }
-config-syntax-error-remedy = correct line { $line }
-config-too-many-values = line { $line }: the file has more values than any contact centre
-config-undefined-reference = { $entry } names the { $kind } { $id }, which is not in the file
-config-undefined-reference-remedy = add a [[{ $kind }]] with id = "{ $id }", or name one that is there
-config-wrong-file-remedy = give the file of a contact centre
-diff-found = the centre is not as the file says
-diff-found-remedy = apply it with `quorumcall apply -f { $file }`, or correct it
-import-comments-hint = Its comments say what could not be carried over.
+config-syntax-error-remedy = fix line { $line }
+config-too-many-values = line { $line }: the file has too many values for a contact centre configuration
+config-undefined-reference = { $entry } refers to { $kind } { $id }, which is not defined in the file
+config-undefined-reference-remedy = add a [[{ $kind }]] with id = "{ $id }", or refer to an existing one
+config-wrong-file-remedy = specify a contact centre configuration file
+diff-found = the running configuration differs from the file
+diff-found-remedy = apply the file with `quorumcall apply -f { $file }`, or correct the file
+import-comments-hint = See the comments in the file for what could not be imported.
 import-file-line = { $file } line { $line }
-import-files-too-large = the files have more than { $max } bytes
-import-filter-invalid = +{ $filter } is not understood: write name=value
-import-forbidden-remedy = run as a user who may read Asterisk's files
-import-include-depth = more than { $max } files include each other
-import-include-missing = there is no file { $file } to include
-import-missing-bracket = the { $sign } is missing
-import-not-asterisk = { $folder } is no configuration of Asterisk
-import-not-asterisk-cause = there is no queues.conf in it
-import-not-asterisk-remedy = give the folder that has it, usually /etc/asterisk
-import-not-regular-file = it is not a regular file
-import-parse-failed = the configuration of Asterisk was not understood
-import-parse-failed-remedy = correct the line: Asterisk does not load such a file either
-import-render-failed = the contact centre could not be written
-import-section-to-extend-missing = there is no section [{ $name }] to go on with
-import-setting-outside-section = there is no [section] above it
-import-summary = { $file }: { $queues } queues and { $agents } agents, from an Asterisk with { $phones } phones
-import-template-missing = there is no section [{ $name }] to make it from
-import-too-many-files = there are more than { $max } files
-import-too-many-settings = there are more than { $max } settings
-import-unreadable = the configuration of Asterisk cannot be read
+import-files-too-large = the files exceed { $max } bytes in total
+import-filter-invalid = invalid filter +{ $filter }: expected name=value
+import-forbidden-remedy = run as a user with read access to Asterisk's files
+import-include-depth = includes are nested more than { $max } levels deep
+import-include-missing = included file { $file } not found
+import-missing-bracket = missing { $sign }
+import-not-asterisk = { $folder } is not an Asterisk configuration directory
+import-not-asterisk-cause = it contains no queues.conf
+import-not-asterisk-remedy = specify the directory that contains queues.conf, usually /etc/asterisk
+import-not-regular-file = not a regular file
+import-parse-failed = failed to parse the Asterisk configuration
+import-parse-failed-remedy = correct the line; Asterisk would also reject this file
+import-render-failed = failed to generate centre.toml
+import-section-to-extend-missing = no section [{ $name }] to append to
+import-setting-outside-section = setting outside any [section]
+import-summary = { $file }: imported { $queues } queues and { $agents } agents; Asterisk has { $phones } phones
+import-template-missing = no section [{ $name }] to inherit from
+import-too-many-files = too many files (limit: { $max })
+import-too-many-settings = too many settings (limit: { $max })
+import-unreadable = cannot read the Asterisk configuration
 import-unreadable-remedy = check the file and try again
-import-write-failed = { $file } was not written
-import-write-failed-remedy = name a file in a folder that you may write to
-queue-card-requires-url = card needs card_url
-queue-lookup-requires-url = lookup_within and lookup_addresses need lookup_url
-response-unknown-object = has an object that this program does not know
+import-write-failed = failed to write { $file }
+import-write-failed-remedy = choose a file in a writable directory
+queue-card-requires-url = card requires card_url
+queue-lookup-requires-url = lookup_within and lookup_addresses require lookup_url
+response-unknown-object = contains an object type unknown to this client

@@ -1,139 +1,139 @@
 ### Failover drills.
 
 drill-abort-confirm = Abort drill { $drill }?
-drill-abort-on-service-level = when fewer than { $level } % are answered in target
-drill-abort-on-unreachable = when another voter or city does not answer
-drill-abort-on-wait = when somebody waits for longer than { $wait }
+drill-abort-on-service-level = the service level falls below { $level }%
+drill-abort-on-unreachable = another voter or site becomes unreachable
+drill-abort-on-wait = a contact waits longer than { $wait }
 drill-abort-outcome = drill abort { $drill }: { $outcome }
 drill-abort-outcome-unknown = whether drill { $drill } was aborted
-drill-abort-plan-effect = Its nodes come back within seconds; what was measured so far is kept.
-drill-abort-plan-remaining = drill { $drill }: { $site } is lost on purpose for another { $time } at most.
-drill-abort-too-late = there is nothing to abort of drill { $drill }; nothing was changed
-drill-abort-too-late-cause = its failure is over: it is { $state }
-drill-abort-too-late-remedy = `quorumcall drill show { $drill }` tells how far it is
-drill-aborted = drill { $drill } ended before its time; its city is called back
-drill-aborted-remedy = see what it was, then rehearse again: `quorumcall drill show { $drill }`
+drill-abort-plan-effect = Its nodes will reconnect within seconds; the results so far are kept.
+drill-abort-plan-remaining = drill { $drill }: { $site } stays down for up to another { $time }.
+drill-abort-too-late = cannot abort drill { $drill }; no changes were made
+drill-abort-too-late-cause = the fault has already ended; the drill is { $state }
+drill-abort-too-late-remedy = check the drill's status with `quorumcall drill show { $drill }`
+drill-aborted = drill { $drill } was aborted; the site is recovering
+drill-aborted-remedy = find the cause with `quorumcall drill show { $drill }`, then repeat the drill
 drill-check-already-running = drill { $drill } is running
-drill-check-capacity = the remaining agents can do the work
-drill-check-island-delay = { $site } serves its own callers after { $time } without the others
-drill-check-island-too-late = { $site } serves its own callers only after { $time }, when the drill is over
+drill-check-capacity = the remaining agents can handle the load
+drill-check-island-delay = { $site } enters island mode after being partitioned for { $time }
+drill-check-island-too-late = { $site } enters island mode only after { $time }, by which time the drill has ended
 drill-check-no-retirement = no node is being retired
 drill-check-none-running = no drill is running
 drill-check-overload = OVERLOAD at the other sites (--accept-load): { $loads }
 drill-check-overload-accepted = OVERLOAD accepted: { $loads }
 drill-check-overload-existing = OVERLOAD with or without the drill: { $loads }
-drill-check-sites-in-service = all cities are in service
-drill-confirm-loss = lose it for the drill
-drill-confirm-partition = cut it off for the drill
-drill-data-lost = after drill { $drill } the cluster does not have all that was acknowledged
+drill-check-sites-in-service = all sites are in service
+drill-confirm-loss = take the site down for the drill
+drill-confirm-partition = partition the site for the drill
+drill-data-lost = acknowledged operations were lost during drill { $drill }
 drill-data-lost-cause = { $count ->
-    [one] { $count } node of { $site } had applied an entry where the log has another one, or none
-   *[other] { $count } nodes of { $site } had applied an entry where the log has another one, or none
+    [one] { $count } node at { $site } applied an entry that differs from, or is missing from, the cluster's log
+   *[other] { $count } nodes at { $site } applied an entry that differs from, or is missing from, the cluster's log
 }
-drill-data-lost-remedy = this must not happen: keep the folders and journals of these nodes, and report it with `quorumcall drill show { $drill }`
-drill-duration-prompt = For how long, from 10s to 1h? Without an answer for 2m:
-drill-effect-abort-service-level = it is aborted when fewer than { $percent } % are answered in target, of 20 at least
-drill-effect-abort-unreachable = it is aborted when another voter or city does not answer
-drill-effect-abort-wait = it is aborted when somebody has been waiting for { $time }
-drill-effect-automatic-return = the city is in service again { $time } after it is back
+drill-data-lost-remedy = this is a bug: keep the data directories and logs of these nodes, and report it with the output of `quorumcall drill show { $drill }`
+drill-duration-prompt = Duration, 10s to 1h (default 2m):
+drill-effect-abort-service-level = the drill aborts if the service level falls below { $percent }%, over at least 20 contacts
+drill-effect-abort-unreachable = the drill aborts if another voter or site becomes unreachable
+drill-effect-abort-wait = the drill aborts if a contact waits for { $time }
+drill-effect-automatic-return = the site returns to service { $time } after it reconnects
 drill-effect-conversations = { $talking ->
-    [one] { $talking } conversation goes on if its talk path is up
-   *[other] { $talking } conversations go on if their talk path is up
+    [one] { $talking } conversation continues if its media path stays up
+   *[other] { $talking } conversations continue if their media paths stay up
 }
-drill-effect-election = the leader is there: another city elects one; until then nothing is written
-drill-effect-island = it serves its own callers alone, and then hands them back
-drill-effect-load = load of the remaining agents: { $load }
-drill-effect-loss = its nodes SERVE NOBODY and talk to nobody for { $time }, then come back by themselves
-drill-effect-manual-return = afterwards it takes `quorumcall site return { $site }`: it returns by hand
+drill-effect-election = the leader is at this site: writes pause until the other sites elect a new one
+drill-effect-island = the site serves its own callers in island mode, then merges with the cluster
+drill-effect-load = load on the remaining agents: { $load }
+drill-effect-loss = the site's nodes STOP SERVING and disconnect for { $time }, then reconnect automatically
+drill-effect-manual-return = afterwards, return the site to service manually with `quorumcall site return { $site }`
 drill-effect-offers = { $offered ->
-    [one] { $offered } offer goes back to its place
-   *[other] { $offered } offers go back to their places
+    [one] { $offered } offered contact returns to its queue position
+   *[other] { $offered } offered contacts return to their queue positions
 }
-drill-effect-partition = its nodes and gateways REACH NO OTHER SITE for { $time }
+drill-effect-partition = the site's nodes and gateways CANNOT REACH OTHER SITES for { $time }
 drill-effect-trunks = trunks between the PBXs stay up, so cross-site conversations continue
-drill-event-declared-lost = detected: lost
+drill-event-declared-lost = site declared lost
 drill-event-fault = fault
-drill-event-fault-ended = failure over
-drill-event-first-reoffer = first offer elsewhere of what agents there had
-drill-event-first-reoffer-contact = first offer elsewhere of what agents there had: { $contact }
-drill-event-in-service = full return: in service
-drill-event-leader-unchanged = another leader: none, the lead was elsewhere
-drill-event-new-leader = another leader: node { $node } ({ $site })
+drill-event-fault-ended = fault ended
+drill-event-first-reoffer = first contact from the site's agents re-offered elsewhere
+drill-event-first-reoffer-contact = first contact from the site's agents re-offered elsewhere: { $contact }
+drill-event-in-service = back in service
+drill-event-leader-unchanged = new leader: none, the leader was at another site
+drill-event-new-leader = new leader: node { $node } ({ $site })
 drill-event-reconnected = back
-drill-event-report-finalised = account closed
-drill-event-unreachable = not heard of
+drill-event-report-finalised = report finalised
+drill-event-unreachable = site unreachable
 drill-failed = drill { $drill } failed
-drill-follow-failed = drill { $drill } cannot be followed; it continues
-drill-follow-failed-remedy = `quorumcall drill show { $drill }` shows how far it is
-drill-follow-interrupted = drill { $drill } continues and ends by itself; this program stopped following it
-drill-follow-interrupted-remedy = `quorumcall drill show { $drill }` shows how far it is, `quorumcall drill abort { $drill }` ends it
+drill-follow-failed = cannot follow drill { $drill }; it is still running
+drill-follow-failed-remedy = check its progress with `quorumcall drill show { $drill }`
+drill-follow-interrupted = stopped following drill { $drill }; it continues and will end automatically
+drill-follow-interrupted-remedy = check its progress with `quorumcall drill show { $drill }`, or end it with `quorumcall drill abort { $drill }`
 drill-goal-met = met
 drill-goal-met-for = met for { $profiles }
 drill-goal-missed = MISSED
-drill-invalid-abort-rule = write `longest-wait=60s` or `service-level=80%`
-drill-invalid-duration = write 10s to 1h
-drill-no-island-cause = { $site } started no island, so its callers were not served
+drill-invalid-abort-rule = expected a condition such as `longest-wait=60s` or `service-level=80%`
+drill-invalid-duration = expected a duration from 10s to 1h
+drill-no-island-cause = { $site } did not enter island mode, so its callers were not served
 drill-no-island-remedy = check that the site's connector is running, then repeat the drill
 drill-not-started = the drill was not started
-drill-objective-prompt = What should the drill show? Its report begins with that:
-drill-own-site-cause = you are logged in by SSH at { $site }, and would be cut off yourself
-drill-own-site-remedy = log in at another city, and start it there
+drill-objective-prompt = Objective of the drill (shown at the top of the report):
+drill-own-site-cause = you are connected over SSH at { $site }, so the drill would disconnect you
+drill-own-site-remedy = log in at another site and start the drill from there
 drill-period-after = after
 drill-period-before = before
 drill-period-during = during
-drill-plan-name = drill of { $site }
-drill-plan-title-loss = plan: drill: lose { $site } for { $time }
-drill-plan-title-partition = plan: drill: cut { $site } off for { $time }
-drill-progress-aborted = ABORTED by { $by }: { $why }; { $site } comes back
-drill-progress-in-service = { $site } is in service again after { $time }; counting on for a while
+drill-plan-name = drill at { $site }
+drill-plan-title-loss = plan: drill: take { $site } down for { $time }
+drill-plan-title-partition = plan: drill: partition { $site } for { $time }
+drill-progress-aborted = ABORTED by { $by }: { $why }; { $site } is recovering
+drill-progress-in-service = { $site } is back in service after { $time }; still collecting statistics
 drill-progress-line = drill { $drill }: { $line }
-drill-progress-lost = { $site } counts as lost since { $time }
-drill-progress-reconnected = { $site } is back after { $time }, and held
-drill-progress-unreachable = { $site } is not heard of since { $time }
-drill-report-abort-conditions = - Would be aborted: { $when }
+drill-progress-lost = { $site } was declared lost after { $time }
+drill-progress-reconnected = { $site } reconnected after { $time }, but is not yet in service
+drill-progress-unreachable = { $site } became unreachable after { $time }
+drill-report-abort-conditions = - Abort conditions: { $when }
 drill-report-aborted = - **Aborted** after { $after } by { $by }: { $why }
-drill-report-agents = - Agents unreachable: { $agents }, log-ins in other cities meanwhile: { $elsewhere }
+drill-report-agents = - Agents unreachable: { $agents }; logins at other sites during the drill: { $elsewhere }
 drill-report-at-least = AT LEAST { $least }
-drill-report-commit-stall = - Seen by clients: nothing was committed for { $still } at the longest (to 0.1 s), from { $from }
+drill-report-commit-stall = - Longest commit stall seen by clients: { $still } (to the nearest 0.1 s), starting at { $from }
 drill-report-deviations-heading = ## Deviations
-drill-report-impact-heading = ## Work that moved
-drill-report-island-began = - It served its own callers from { $from } after the fault on
-drill-report-island-heading = ## What { $site } did alone
-drill-report-island-live = - Of these, { $live } went on in the cluster
+drill-report-impact-heading = ## Impact on contacts and agents
+drill-report-island-began = - Island mode started { $from } after the fault
+drill-report-island-heading = ## Island mode at { $site }
+drill-report-island-live = - Of these, { $live } continued in the cluster
 drill-report-island-merged = { $calls ->
-    [one] - It had { $calls } call, answered or not; the merge ended { $at } after the fault
-   *[other] - It had { $calls } calls, answered or not; the merge ended { $at } after the fault
+    [one] - The site received { $calls } call, answered or not; the merge finished { $at } after the fault
+   *[other] - The site received { $calls } calls, answered or not; the merge finished { $at } after the fault
 }
-drill-report-island-merging = - It has handed back { $calls } calls so far
-drill-report-island-not-merged = - It has handed back nothing
-drill-report-island-parted = - Parted from their agent or front end for good: { $parted }
-drill-report-leaderless = - Nobody could be heard for { $gap }, before the new leader
-drill-report-log-comparison = entry at the fault in the cluster's log: { $logs }
-drill-report-no-objective = - Objective: none was said
-drill-report-no-reason = no reason was given
+drill-report-island-merging = - Calls merged so far: { $calls }
+drill-report-island-not-merged = - Nothing has been merged
+drill-report-island-parted = - Permanently disconnected from their agent or ingress: { $parted }
+drill-report-leaderless = - Time without a leader: { $gap }
+drill-report-log-comparison = last entry before the fault, compared with the cluster's log: { $logs }
+drill-report-no-objective = - Objective: not set
+drill-report-no-reason = no reason given
 drill-report-node-verdict = node { $node }: { $verdict }
-drill-report-not-observed = - Seen by this terminal: it did not watch
+drill-report-not-observed = - Observed from this terminal: not monitored
 drill-report-objective = - Objective: { $objective }
-drill-report-observed-other-sites = - Seen by this terminal: no node of another city answered for { $silent } at the longest
-drill-report-observed-partly = - Seen by this terminal: it watched from { $from } to { $to } after the fault, and no node answered it for { $silent } at the longest
-drill-report-offers-withdrawn = - Offers taken back: { $offers }
+drill-report-observed-other-sites = - Observed from this terminal: the longest time without a response from any other site was { $silent }
+drill-report-observed-partly = - Observed from this terminal ({ $from } to { $to } after the fault): the longest time without a response from any node was { $silent }
+drill-report-offers-withdrawn = - Offers withdrawn: { $offers }
 drill-report-operations-lost = - Acknowledged operations lost: { $lost }
-drill-report-orphaned = - Conversations without agent or front end: { $orphaned }
+drill-report-orphaned = - Conversations that lost their agent or ingress: { $orphaned }
 drill-report-recovery-heading = ## Recovery
 drill-report-run-by = - Run by: { $who } ({ $reason })
-drill-report-scope = - Scope: city { $site }, nodes { $nodes }, for { $planned }
-drill-report-service-columns = | | offered | answered | in target | abandoned | service level | longest wait |
+drill-report-scope = - Scope: site { $site }, nodes { $nodes }, for { $planned }
+drill-report-service-columns = | | offered | answered | within SL | abandoned | service level | longest wait |
 drill-report-service-heading = ## Service
 drill-report-state = - State: { $state }
-drill-report-stranded = - Contacts without their front end: { $stranded }, of which came back: { $resumed }
-drill-report-timeline-columns = | what | when | after the fault | goal | verdict |
-drill-report-timeline-heading = ## Times
+drill-report-stranded = - Contacts that lost their ingress: { $stranded }, of which resumed: { $resumed }
+drill-report-timeline-columns = | event | time | after the fault | target | result |
+drill-report-timeline-heading = ## Timeline
 drill-report-title-loss = # Drill { $drill }: loss of { $site }
 drill-report-title-partition = # Drill { $drill }: partition of { $site }
-drill-start-outcome-unknown = whether the drill of { $site } has begun
-drill-started = drill { $id } of { $site }: begun. It ends by itself; `quorumcall drill show { $id }` reports
-drill-unsafe = a drill of { $site } could become an outage; nothing was changed
-drill-unsafe-remedy = docs/drills.md says what a drill needs
-response-missing-drill = does not describe the drill
-response-missing-drill-scenario = does not say what is rehearsed
-response-unknown-drill-type = has a drill that this program does not know
+drill-start-outcome-unknown = whether the drill at { $site } started
+drill-started = drill { $id } started at { $site } and will end automatically; see the report with `quorumcall drill show { $id }`
+drill-unsafe = a drill at { $site } could cause a real outage; no changes were made
+drill-unsafe-remedy = see docs/drills.md for the prerequisites
+response-missing-drill = does not include the drill
+response-missing-drill-scenario = does not include the drill's scenario
+response-unknown-drill-type = contains a drill type that this client does not recognise

@@ -1,113 +1,113 @@
 ### Identities, credentials and contexts.
 
-api-key-grants-access = whoever has the key comes in over HTTP as { $principal }, until it is revoked
+api-key-grants-access = anyone with this API key has HTTP access as { $principal } until it is revoked
 api-key-grants-access-days = { $days ->
-    [one] whoever has the key comes in over HTTP as { $principal }, for { $days } day
-   *[other] whoever has the key comes in over HTTP as { $principal }, for { $days } days
+    [one] anyone with this API key has HTTP access as { $principal } for { $days } day
+   *[other] anyone with this API key has HTTP access as { $principal } for { $days } days
 }
-api-key-not-found-cause = no program comes in by this key
-api-key-not-found-remedy = `{ $command }` shows the ids
-api-key-revoke-effect = the next request with the key is refused, and its event streams end
-context-add-failed = the context { $name } was not added
-context-added = { $name } was added; `quorumcall context use { $name }` makes it the default
-context-exists = there is one of this name
-context-exists-remedy = choose another name, or `quorumcall context remove` the one there is
-context-file-not-saved = { $file } was not changed
-context-file-unusable = { $file } cannot be used, and is left as it is
-context-file-unusable-remedy = correct it, or move it away and add the contexts again; --identity FILE does without it
-context-identity-path-remedy = give its full path
-context-limit-reached = there are { $max }, which is the most
-context-limit-reached-remedy = `quorumcall context remove` one that nobody needs
-context-no-directory = there is no place for contexts
-context-no-directory-cause = neither XDG_CONFIG_HOME nor HOME names a folder
-context-no-directory-remedy = set one of them, or name the identity with --identity
-context-not-found = there is no context { $name }
-context-not-found-cause = none was added under this name
-context-not-found-remedy = `quorumcall context list` shows what there is, `quorumcall context add` makes one
-context-path-not-utf8 = the path of its identity is not UTF-8
+api-key-not-found-cause = no such API key is registered
+api-key-not-found-remedy = list the key ids with `{ $command }`
+api-key-revoke-effect = requests with this API key are rejected immediately, and its event streams are closed
+context-add-failed = cannot add context { $name }
+context-added = context { $name } added; run `quorumcall context use { $name }` to make it the default
+context-exists = a context with this name already exists
+context-exists-remedy = choose another name, or remove the existing context with `quorumcall context remove`
+context-file-not-saved = failed to update { $file }
+context-file-unusable = cannot load { $file }; it was left unchanged
+context-file-unusable-remedy = fix the file, or move it aside and add the contexts again; --identity FILE works without it
+context-identity-path-remedy = specify the file's absolute path
+context-limit-reached = the limit of { $max } contexts has been reached
+context-limit-reached-remedy = remove an unused context with `quorumcall context remove`
+context-no-directory = cannot determine where to store contexts
+context-no-directory-cause = neither XDG_CONFIG_HOME nor HOME is set to an absolute path
+context-no-directory-remedy = set one of these variables, or specify an identity with --identity
+context-not-found = context { $name } not found
+context-not-found-cause = no context with this name has been added
+context-not-found-remedy = list contexts with `quorumcall context list`, or add one with `quorumcall context add`
+context-path-not-utf8 = the identity path is not valid UTF-8
 context-path-not-utf8-remedy = rename the file
-context-removed = { $name } was removed
-context-removed-current = { $name } was removed; no context is in use now
-context-switched = { $name } is in use
-context-too-many-endpoints = a context has at most { $max } endpoints
-context-too-many-endpoints-remedy = name some of them: the others are found by those
-context-variable-invalid = { $variable } names no context
-context-variable-invalid-remedy = `quorumcall context list` shows what there is
-context-variable-overrides = as long as { $variable } is set, it takes precedence
-identity-bad-certificate-remedy = see whom you asked: `quorumcall cluster status`, and the log of the node
-identity-ca-elsewhere-remedy = `quorumcall explain authority-elsewhere` says what to do; then run the same command again: it continues with the key in { $pending }
+context-removed = context { $name } removed
+context-removed-current = context { $name } removed; there is now no default context
+context-switched = switched to context { $name }
+context-too-many-endpoints = a context can have at most { $max } endpoints
+context-too-many-endpoints-remedy = specify fewer endpoints; the other nodes are discovered automatically
+context-variable-invalid = { $variable } is not a valid context name
+context-variable-invalid-remedy = list contexts with `quorumcall context list`
+context-variable-overrides = { $variable } takes precedence while it is set
+identity-bad-certificate-remedy = check which node responded with `quorumcall cluster status`, and read its log
+identity-ca-elsewhere-remedy = follow `quorumcall explain authority-elsewhere`, then rerun this command; it resumes with the key in { $pending }
 identity-certificate-summary = { $serial }, issued { $issued }, expires { $expires }
-identity-directory-remedy = see whether the folder is there and can be written
-identity-ed25519-warning = the key in { $file } is Ed25519, because nodes of the first release sign no other: gRPC for Python, C++, Ruby and PHP cannot use it. Rotate the identity after the upgrade if it is for one of them
-identity-file-exists-remedy = choose another file, or give --replace
-identity-issue-audit-hint = `quorumcall audit list --request { $request }` names it once it is done
+identity-directory-remedy = check that the directory exists and is writable
+identity-ed25519-warning = the key in { $file } is Ed25519, the only type that first-release nodes sign. gRPC clients in Python, C++, Ruby and PHP cannot use it; for those, rotate the identity after the upgrade
+identity-file-exists-remedy = choose another file, or pass --replace
+identity-issue-audit-hint = `quorumcall audit list --request { $request }` shows the request once it completes
 identity-issue-plan = { $days ->
-    [one] an identity of { $principal } for { $days } day
-   *[other] an identity of { $principal } for { $days } days
+    [one] issue an identity for { $principal }, valid for { $days } day
+   *[other] issue an identity for { $principal }, valid for { $days } days
 }
-identity-issue-retry-remedy = run the same command again: it continues with the key in { $pending }
+identity-issue-retry-remedy = rerun this command; it resumes with the key in { $pending }
 identity-issued = { $file }: { $principal }, certificate { $serial }, expires { $expires }
-identity-no-role-warning = { $name } has no role yet, so this identity permits nothing yet. Give it one: a [[principal]] with id = "{ $name }" and roles in centre.toml, then `quorumcall apply -f centre.toml`
+identity-no-role-warning = { $name } has no roles, so this identity has no permissions yet. Add a [[principal]] with id = "{ $name }" and roles to centre.toml, then run `quorumcall apply -f centre.toml`
 identity-not-written = no identity was written
-identity-pending-key-remedy = run the command that began it again, or remove { $file } if nobody needs that certificate; `quorumcall identity list` shows whether it is listed
-identity-revoke-all = all certificates, also those that are not listed
+identity-pending-key-remedy = rerun the interrupted command, or delete { $file } if its certificate is not needed; `quorumcall identity list` shows whether it was issued
+identity-revoke-all = all certificates, including unlisted ones
 identity-revoke-certificate = certificate { $serial }
-identity-revoke-confirm-action = revoke it
-identity-revoke-effect = connections that use them end at once; this cannot be undone
-identity-revoke-outcome-unknown = whether { $principal } is revoked
-identity-revoke-own-cause = it is the identity that you use: you would not see the result
-identity-revoke-own-remedy = let another admin do it, or have a new one issued in its place: `quorumcall identity rotate`
+identity-revoke-confirm-action = revoke the identity
+identity-revoke-effect = connections using these certificates are closed immediately; this cannot be undone
+identity-revoke-outcome-unknown = whether { $principal } was revoked
+identity-revoke-own-cause = you are using this identity, so you could not see the result
+identity-revoke-own-remedy = ask another admin to revoke it, or replace it with `quorumcall identity rotate`
 identity-revoke-plan-name = identity of { $principal }
-identity-revoke-stale = its certificates were changed after the plan was made
-identity-revoke-unlisted = all certificates that are not listed
-identity-roles-none = none yet: it permits nothing
+identity-revoke-stale = the principal's certificates changed after the plan was made
+identity-revoke-unlisted = all unlisted certificates
+identity-roles-none = none yet (no permissions)
 identity-rotate-confirm = revoke all other certificates of { $principal }?
-identity-rotate-incomplete = { $file } is written, but the others may still be valid
-identity-rotate-incomplete-remedy = run the same command again, with `--identity { $file }` if it is your own: it continues where it stopped (and forgets { $pending })
-identity-rotate-others-outcome = its other certificates: { $outcome }
-identity-rotate-stale = { $file } is written, and nothing was revoked
-identity-rotate-stale-cause = other certificates of the name were issued or revoked after the plan was made
-identity-rotate-stale-remedy = look again: `quorumcall identity list`, then run the same command again
-identity-serial-format = write 4 to 32 hex digits
-identity-serial-invalid = { $digits } is no serial number: { $error }
-identity-serial-invalid-remedy = `quorumcall identity list` shows the numbers
+identity-rotate-incomplete = { $file } was written, but the other certificates may still be valid
+identity-rotate-incomplete-remedy = rerun this command, with `--identity { $file }` if the identity is your own; it resumes where it stopped and removes { $pending }
+identity-rotate-others-outcome = other certificates: { $outcome }
+identity-rotate-stale = { $file } was written, but no certificates were revoked
+identity-rotate-stale-cause = other certificates of this principal were issued or revoked after the plan was made
+identity-rotate-stale-remedy = check `quorumcall identity list`, then rerun this command
+identity-serial-format = expected 4 to 32 hexadecimal digits
+identity-serial-invalid = invalid serial number { $digits }: { $error }
+identity-serial-invalid-remedy = list serial numbers with `quorumcall identity list`
 identity-serial-prefix-matches = { $count ->
-    [one] { $count } listed certificate of { $principal } has a number that begins with { $start }
-   *[other] { $count } listed certificates of { $principal } have numbers that begin with { $start }
+    [one] { $count } listed certificate of { $principal } has a serial number starting with { $start }
+   *[other] { $count } listed certificates of { $principal } have serial numbers starting with { $start }
 }
-identity-serial-prefix-remedy = `quorumcall identity list` shows the numbers; write all 32 digits for one that is not listed
+identity-serial-prefix-remedy = list serial numbers with `quorumcall identity list`; for an unlisted certificate, enter all 32 digits
 identity-unlisted-all-revoked = ALL REVOKED
-identity-unlisted-valid = good
-identity-unlisted-valid-except = good but { $serials }
-identity-unlisted-valid-since = good if signed after { $time }
-invite-created = { $principal } chooses a password by this link in the next { $time }; it is shown this once
-invite-invalid-url = write it as browsers do: https://kyiv.desk.example
+identity-unlisted-valid = valid
+identity-unlisted-valid-except = valid except { $serials }
+identity-unlisted-valid-since = valid if signed after { $time }
+invite-created = { $principal } can set a password with this link within { $time }; it is shown only once
+invite-invalid-url = expected a URL such as https://kyiv.desk.example
 invite-outcome-unknown = whether { $principal } was invited
-invite-plan = a link by which { $principal } chooses a password
-key-add-plan-name = add the key { $name } of { $principal }
-key-added = added: { $name } of { $principal }, { $key }
+invite-plan = create an invitation link for { $principal } to set a password
+key-add-plan-name = add key { $name } for { $principal }
+key-added = added key { $name } for { $principal }: { $key }
 key-change-outcome-unknown = whether the key was changed
 key-plan-title = plan: { $plan }, { $key }
-key-revoke-confirm = Revoke { $name } of { $principal }?
-key-revoke-plan-name = revoke the key { $name } of { $principal }
-key-revoked = revoked: { $name } of { $principal }, { $key }
+key-revoke-confirm = Revoke key { $name } of { $principal }?
+key-revoke-plan-name = revoke key { $name } of { $principal }
+key-revoked = revoked key { $name } of { $principal }: { $key }
 password-delete-confirm = Delete the password of { $principal }?
-password-delete-effect = sessions that began by it end at once, and open links are good no more
+password-delete-effect = sessions started with this password end immediately, and pending invitations become invalid
 password-delete-plan-name = delete the password of { $principal }
-password-not-set = { $principal } has no password, and is not invited
-principal-not-found = nobody is called { $principal }
-principal-not-found-cause = the name has no role, and no certificate was listed for it
-principal-not-found-remedy = `quorumcall identity list` shows the names; a node is removed with `quorumcall node remove`
-response-missing-certificate-serial = does not say the certificate's number
-response-missing-principal = does not say what is known of it
+password-not-set = { $principal } has no password and no pending invitation
+principal-not-found = principal { $principal } not found
+principal-not-found-cause = this name has no roles and no listed certificates
+principal-not-found-remedy = list principals with `quorumcall identity list`; to remove a node, use `quorumcall node remove`
+response-missing-certificate-serial = does not include the certificate's serial number
+response-missing-principal = does not include the principal
 revoke-failed = nothing was revoked
-ssh-key-already-registered = until now it is { $name } of { $principal }
-ssh-key-grants-access = whoever has the key comes in as { $principal }, until it is revoked
+ssh-key-already-registered = the key is currently registered to { $principal } as { $name }
+ssh-key-grants-access = anyone with this key can log in as { $principal } until it is revoked
 ssh-key-grants-access-days = { $days ->
-    [one] whoever has the key comes in as { $principal }, for { $days } day
-   *[other] whoever has the key comes in as { $principal }, for { $days } days
+    [one] anyone with this key can log in as { $principal } for { $days } day
+   *[other] anyone with this key can log in as { $principal } for { $days } days
 }
-ssh-key-invalid = write the line of a .pub file, as `ssh-ed25519 AAAA… olena@laptop`
-ssh-key-invalid-remedy = write the key as it is in a .pub file
-ssh-key-not-found-remedy = `{ $command }` shows the fingerprints
-ssh-key-revoke-effect = connections that came by the key end at once
+ssh-key-invalid = expected the contents of a .pub file, such as `ssh-ed25519 AAAA… olena@laptop`
+ssh-key-invalid-remedy = enter the key exactly as it appears in the .pub file
+ssh-key-not-found-remedy = list the fingerprints with `{ $command }`
+ssh-key-revoke-effect = connections authenticated with this key are closed immediately

@@ -1,38 +1,38 @@
 ### Reports.
 
-mail-address-invalid = write it as noc@example.com
-mail-not-sent = the mail was not sent
+mail-address-invalid = expected an address such as noc@example.com
+mail-not-sent = failed to send the e-mail
 mail-sendmail-failed-cause = { $program } failed: { $status }
-mail-sendmail-failed-remedy = see what it wrote above, and the log of the mail system; then send it again
-mail-sendmail-missing-cause = { $program } cannot be run: { $error }
-mail-sendmail-missing-remedy = install a mail system that has it, such as msmtp-mta or postfix, or name it with --sendmail
+mail-sendmail-failed-remedy = check the output above and the mail log, then try again
+mail-sendmail-missing-cause = cannot run { $program }: { $error }
+mail-sendmail-missing-remedy = install a mail transfer agent such as msmtp-mta or postfix, or give its path with --sendmail
 mail-sent = sent to { $recipients }
-mail-subject-invalid = it is one line of at most 200 bytes
-mail-too-large-cause = the files have more than { $megabytes } MB, which few mail systems take
-mail-too-large-remedy = send fewer files, or reports with longer intervals
+mail-subject-invalid = expected a single line of at most 200 bytes
+mail-too-large-cause = the attachments exceed { $megabytes } MB, the limit of most mail systems
+mail-too-large-remedy = attach fewer files, or use longer report intervals
 report-comparison-note = { $days ->
-    [one] in brackets: the same time { $days } day before
-   *[other] in brackets: the same time { $days } days before
+    [one] in brackets: the same period { $days } day earlier
+   *[other] in brackets: the same period { $days } days earlier
 }
-report-contacts-deleted = Contacts that were closed before { $time } are deleted.
-report-contacts-suffix-match = NOBODY is known as { $name }: these numbers end so.
-report-contacts-truncated = There may be earlier contacts: a larger `--last` shows them.
-report-drill-down-hint = contacts behind a number: `{ $command }`, with its time as --from and --to
-report-file-extension-invalid = its name must end with .csv, .xlsx or .parquet
-report-interval-invalid = write week, day, or 15m, 30m, 1h …: a whole number of intervals makes 24 hours
+report-contacts-deleted = Contacts closed before { $time } have been deleted.
+report-contacts-suffix-match = No exact match for { $name }: showing numbers that end with these digits.
+report-contacts-truncated = There may be earlier contacts: increase `--last` to see them.
+report-drill-down-hint = to list the contacts behind a figure, run `{ $command }` with its period as --from and --to
+report-file-extension-invalid = the file name must end in .csv, .xlsx or .parquet
+report-interval-invalid = expected week, day, or an interval that divides 24 hours evenly, such as 15m, 30m or 1h
 report-outbound-calls-note = { $calls ->
-    [one] { $calls } call to a customer, which `--calls` shows
-   *[other] { $calls } calls to customers, which `--calls` shows
+    [one] { $calls } outbound call; use `--calls` to show it
+   *[other] { $calls } outbound calls; use `--calls` to show them
 }
-report-row-total = all of it
+report-row-total = total
 report-rows-written = { $rows ->
     [one] { $file }: { $rows } row
    *[other] { $file }: { $rows } rows
 }
-report-time-invalid = write a duration (7d), a day (2026-12-20) or a time (2026-12-20T08:00)
-report-time-zone = times of { $zone }
-report-write-failed = { $file } could not be written
-report-write-failed-remedy = look at the place, or take another one; a sheet of XLSX has 1,048,576 rows at most, CSV any number
-response-lacks-record = lacks a record
-response-time-out-of-range = has a time beyond the year 2999
-response-time-zone-invalid = has a time zone that cannot be read: { $why }
+report-time-invalid = expected a duration (7d), a date (2026-12-20) or a time (2026-12-20T08:00)
+report-time-zone = time zone: { $zone }
+report-write-failed = failed to write { $file }
+report-write-failed-remedy = check the path or choose another; an XLSX sheet holds at most 1,048,576 rows, while CSV has no limit
+response-lacks-record = contains no record
+response-time-out-of-range = contains a time after the year 2999
+response-time-zone-invalid = contains an invalid time zone: { $why }

@@ -1,110 +1,104 @@
 ### Commands for sites.
 
-drain-ended-early = the drain of { $site } ended before the site was drained
-drain-ended-early-cause = the site is { $state }: somebody cancelled it, it expired, or the site was lost
-drain-ended-early-remedy = `quorumcall site show { $site }` shows what is true now
+drain-ended-early = the drain of { $site } ended before it was complete
+drain-ended-early-cause = the site is { $state }: the drain was cancelled or expired, or the site was lost
+drain-ended-early-remedy = run `quorumcall site show { $site }` to check the current state
 drain-wait-deadline-passed = the deadline has passed
-drain-wait-failed = the drain of { $site } cannot be followed; it continues
-drain-wait-failed-remedy = `quorumcall site show { $site }` shows how far it has come
-drain-wait-interrupted = the drain of { $site } continues; this program stopped following it
-drain-wait-interrupted-remedy = `quorumcall site show { $site }` shows how far it has come, `quorumcall site cancel-drain { $site }` ends it
-drain-wait-retrying = no answer, asking again; the drain continues: { $why }
-response-lacks-quorum-impact = does not say what is left of the quorum
-response-lacks-site-impact = does not describe the site
+drain-wait-failed = cannot track the drain of { $site }; the drain continues
+drain-wait-failed-remedy = run `quorumcall site show { $site }` to check its progress
+drain-wait-interrupted = stopped waiting; the drain of { $site } continues
+drain-wait-interrupted-remedy = check progress with `quorumcall site show { $site }`, or cancel with `quorumcall site cancel-drain { $site }`
+drain-wait-retrying = no response, retrying; the drain continues: { $why }
+response-lacks-quorum-impact = contains no quorum data
+response-lacks-site-impact = contains no impact data for the site
 site-agents-restored = { $free ->
-    [one] { $free } free agent there gets contacts again
-   *[other] { $free } free agents there get contacts again
+    [one] { $free } available agent at the site receives contacts again
+   *[other] { $free } available agents at the site receive contacts again
 }
 site-agents-unreachable = { $agents ->
-    [one] its { $agents } agent is unreachable until they log in elsewhere
-   *[other] its { $agents } agents are unreachable until they log in elsewhere
+    [one] the site's { $agents } agent is unreachable until logged in at another site
+   *[other] the site's { $agents } agents are unreachable until they log in at another site
 }
 site-change-blocked = { $change } is not possible now; nothing was changed
-site-change-blocked-remedy = `quorumcall site show { $site }` shows the current state
-site-change-cancel-drain = cancel-drain of { $site }
-site-change-drain = drain of { $site }
-site-change-failover = failover of { $site }
-site-change-in-doubt = whether { $change } was carried out
-site-change-return = return of { $site }
-site-change-unplanned-failover = failover-unplanned of { $site }
-site-check-already-draining = it is { $state } already: cancel that drain first, or return the site
-site-check-already-lost = it is lost already
-site-check-drain-times = the cordon stands for { $expiry }, the deadline is in { $deadline }
-site-check-has-drain = it has a drain
-site-check-lost-cannot-drain = it is lost: it has no work that it could finish
-site-check-lost-cannot-return = it is lost: it comes back when its nodes answer and have caught up
-site-check-no-drain = it has no drain
-site-check-nodes-reachable = its nodes answer
-site-check-nodes-unreachable = its nodes do not answer
-site-check-nothing-to-return = it is { $state }: there is nothing to return from
-site-check-state = it is { $state }
-site-check-use-planned-failover = its nodes answer: fail over without --unplanned, which moves its work away
-site-confirm-cancel-drain = end its drain
-site-confirm-declare-lost = declare it lost
-site-confirm-drain = drain it
-site-confirm-failover = move its work elsewhere
-site-confirm-return = put it back into service
-site-diff-drain-started = somebody drains it
-site-diff-other = another city went out of service, its configuration was changed, or it was drained and returned meanwhile
+site-change-blocked-remedy = run `quorumcall site show { $site }` to check the current state
+site-change-cancel-drain = the cancellation of the drain of { $site }
+site-change-drain = the drain of { $site }
+site-change-failover = the failover of { $site }
+site-change-in-doubt = whether { $change } was applied
+site-change-return = the return of { $site } to service
+site-change-unplanned-failover = the unplanned failover of { $site }
+site-check-already-draining = the site is already { $state }: cancel that drain or return the site to service first
+site-check-already-lost = the site is already marked as lost
+site-check-drain-times = the drain expires in { $expiry }; its deadline is in { $deadline }
+site-check-has-drain = the site has an active drain
+site-check-lost-cannot-drain = the site is lost, so there is nothing to drain
+site-check-lost-cannot-return = the site is lost: it can return once its nodes are reachable and have caught up
+site-check-no-drain = the site has no active drain
+site-check-nodes-reachable = the site's nodes are reachable
+site-check-nodes-unreachable = the site's nodes are unreachable
+site-check-nothing-to-return = the site is { $state }, so it does not need to be returned to service
+site-check-state = the site is { $state }
+site-check-use-planned-failover = the site's nodes are reachable: omit --unplanned to move its work to the other sites
+site-confirm-cancel-drain = cancel the site's drain
+site-confirm-declare-lost = declare the site lost
+site-confirm-drain = drain the site
+site-confirm-failover = fail over to the other sites
+site-confirm-return = return the site to service
+site-diff-drain-started = a drain has been started
+site-diff-other = another site went out of service, or this site was reconfigured, or drained and returned, in the meantime
 site-diff-revision = revision { $before } → { $now }
-site-diff-state = it was { $before }, and is { $now }
-site-drain-ended = its drain is over
-site-drained-quorum-warning = do not switch off what is drained already ({ $drained }): with both off, THE CLUSTER STOPS
-site-effect-automatic-return = if its nodes answer, it comes back by itself after { $time }; to keep it out, drain it
-site-effect-callbacks = { $count ->
-    [one] calls and chats that wait then with their media there are called back ({ $count } waits now)
-   *[other] calls and chats that wait then with their media there are called back ({ $count } wait now)
-}
-site-effect-callbacks-taken-over = another city calls the customers whom its lost connector was calling back: FIRST MAKE SURE THAT ITS ASTERISK IS OFF
-site-effect-conversations-continue = conversations are never cut, and go on after the deadline
-site-effect-deadline = in { $time } what is still offered there goes back to its place ({ $offered } now)
-site-effect-disconnect = CONVERSATIONS ARE CUT at the deadline ({ $talking } now, and { $wrapping_up } in wrap-up)
-site-effect-expiry = in { $time } the cordon is lifted by itself, if the site is well
-site-effect-leader-moves = the leader is there: the lead goes to another city first
-site-effect-leader-stays = the leader is there, and STAYS: no voter answers elsewhere
-site-effect-manual-return = it comes back with `quorumcall site return { $site }`
+site-diff-state = state changed from { $before } to { $now }
+site-drain-ended = the site's drain ends
+site-drained-quorum-warning = keep the already drained sites ({ $drained }) running: with those and this site shut down, THE CLUSTER LOSES QUORUM
+site-effect-automatic-return = the site returns to service automatically { $time } after its nodes become reachable; drain it to prevent this
+site-effect-callbacks = calls and chats still waiting with media at the site then become callbacks ({ $count } waiting now)
+site-effect-callbacks-taken-over = another site redials the callbacks that the lost connector had in progress: FIRST MAKE SURE THAT THIS SITE'S ASTERISK IS SHUT DOWN
+site-effect-conversations-continue = conversations are not disconnected, even after the deadline
+site-effect-deadline = in { $time }, contacts still on offer at the site return to their queue positions ({ $offered } on offer now)
+site-effect-disconnect = CONVERSATIONS ARE DISCONNECTED at the deadline ({ $talking } in progress now, { $wrapping_up } in wrap-up)
+site-effect-expiry = in { $time }, the drain expires automatically if the site is healthy
+site-effect-leader-moves = the leader is at this site: leadership is transferred to another site first
+site-effect-leader-stays = the leader STAYS at this site: no voter is reachable elsewhere
+site-effect-manual-return = to return the site to service, run `quorumcall site return { $site }`
 site-effect-offers-requeued = { $offered ->
-    [one] { $offered } offer goes back to its place at once
-   *[other] { $offered } offers go back to their places at once
+    [one] { $offered } offered contact returns to its queue position immediately
+   *[other] { $offered } offered contacts return to their queue positions immediately
 }
 site-effect-orphans = { $talking ->
-    [one] { $talking } conversation goes on if its talk path is up, and counts as an orphan
-   *[other] { $talking } conversations go on if their talk path is up, and count as orphans
+    [one] { $talking } conversation is marked as orphaned, and continues if its media path is up
+   *[other] { $talking } conversations are marked as orphaned, and continue if their media path is up
 }
 site-effect-overload = OVERLOAD at the other sites: { $loads }
-site-effect-queues-unstaffed = NOBODY IS LEFT who serves { $queues }
-site-effect-return-when-reachable = it comes back with `quorumcall site return { $site }`, once its nodes answer
-site-effect-routing-resumes = it gets work again
-site-effect-routing-resumes-now = it gets work again, at once
-site-effect-routing-stops = no new work there from now on
-site-effect-shut-down-when-drained = conversations are never cut: once it is drained, it can be switched off
+site-effect-queues-unstaffed = NO AGENTS REMAIN for { $queues }
+site-effect-return-when-reachable = once the site's nodes are reachable, return it to service with `quorumcall site return { $site }`
+site-effect-routing-resumes = routing to the site resumes
+site-effect-routing-resumes-now = routing to the site resumes immediately
+site-effect-routing-stops = no new contacts are routed to the site
+site-effect-shut-down-when-drained = conversations are not disconnected; the site can be shut down once it is drained
 site-engaged-count = { $count ->
     [one] { $count } contact or offer
    *[other] { $count } contacts and offers
 }
 site-ingress-contacts = { $count ->
-    [one] { $count } contact of front ends there
-   *[other] { $count } contacts of front ends there
+    [one] { $count } contact from the site's ingresses
+   *[other] { $count } contacts from the site's ingresses
 }
-site-leader-unknown = NONE known
-site-load-no-agents = NOBODY
+site-leader-unknown = UNKNOWN
+site-load-no-agents = NO AGENTS
 site-overload-load = load { $load }
-site-phones-unreachable = the phones of { $site }; tried again { $again }
-site-plan-cancel-drain = cancel-drain { $site }
+site-phones-unreachable = phones at { $site }; next retry { $again }
+site-plan-cancel-drain = cancel the drain of { $site }
 site-plan-drain = drain { $site }
-site-plan-failover = failover { $site }
-site-plan-return = return { $site }
-site-plan-stale = site { $site } was changed after the plan was made
-site-plan-unplanned-failover = failover-unplanned { $site }
-site-quorum-kept = kept without it: { $answer } of { $voters } voters answer elsewhere, { $needed } are needed
-site-quorum-lost = LOST without it: { $answer } of { $voters } voters answer elsewhere, { $needed } are needed
-site-return-manual = when an operator says so
-site-revision-unchanged-hint = has revision { $revision } as long as it was not
-site-service-level = { $level } of those offered
-site-show-not-found-remedy = `quorumcall site list` shows the sites
-site-two-sites-warning = automatic failover between { $one } and { $other } is impossible: whichever of them is left cannot tell a lost city from a broken line, and both must not decide. It needs a third place: `quorumcall cluster join-token --site PLACE --role witness` (a small machine without agents is enough)
-site-waiting-count = { $count } with their media there
-site-work-summary = { $offered ->
-    [one] { $offered } offered, { $talking } in conversation, { $wrapping_up } in wrap-up; { $waiting } waits with its media there
-   *[other] { $offered } offered, { $talking } in conversation, { $wrapping_up } in wrap-up; { $waiting } wait with their media there
-}
+site-plan-failover = fail over { $site }
+site-plan-return = return { $site } to service
+site-plan-stale = site { $site } has changed since the plan was made
+site-plan-unplanned-failover = fail over { $site } (unplanned)
+site-quorum-kept = holds without this site: { $answer } of { $voters } voters reachable elsewhere, { $needed } required
+site-quorum-lost = LOST without this site: { $answer } of { $voters } voters reachable elsewhere, { $needed } required
+site-return-manual = manual return only
+site-revision-unchanged-hint = still shows revision { $revision } if the change was not applied
+site-service-level = { $level } of offered contacts
+site-show-not-found-remedy = run `quorumcall site list` to see the sites
+site-two-sites-warning = automatic failover between { $one } and { $other } is not possible: the surviving site cannot distinguish a site failure from a link failure, which risks split brain. Add a witness at a third site: `quorumcall cluster join-token --site PLACE --role witness` (a small machine without agents is enough)
+site-waiting-count = { $count } with media at this site
+site-work-summary = { $offered } offered, { $talking } in conversation, { $wrapping_up } in wrap-up; { $waiting } waiting with media at the site

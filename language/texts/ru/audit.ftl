@@ -3,29 +3,29 @@
 audit-cursor-invalid-cause = это не курсор экспорта журнала аудита
 audit-cursor-invalid-remedy = укажите другой файл курсора или удалите этот, чтобы экспортировать с начала
 audit-cursor-unwritable-warning = предупреждение: не удаётся записать { $file } ({ $error }), поэтому после ротации экспорт начнётся сначала; используйте --cursor-file
-audit-entries-expired = Действия до { $time } удалены.
+audit-entries-expired = Записи до { $time } удалены.
 audit-export-done = { $count ->
-    [one] в { $file } добавлено { $count } действие
-    [few] в { $file } добавлено { $count } действия
-   *[other] в { $file } добавлено { $count } действий
+    [one] в { $file } добавлена { $count } запись аудита
+    [few] в { $file } добавлены { $count } записи аудита
+   *[other] в { $file } добавлено { $count } записей аудита
 }
-audit-export-failed = действия не записаны
-audit-export-foreign-file = его последняя строка — не действие из журнала действий
+audit-export-failed = записи аудита не экспортированы
+audit-export-foreign-file = его последняя строка не является записью аудита
 audit-export-incomplete-cause = у узлов, которые отвечают, нет части записей за то время
 audit-export-incomplete-remedy = попробуйте позже или спросите другой узел, `--endpoint`; если их больше нет ни на одном узле, запишите то, что есть, в другой файл: `quorumcall audit export - > FILE`
 audit-export-locked = его сейчас записывает другой экспорт
 audit-export-outdated-remedy = установите здесь программу того же выпуска, что и в кластере
-audit-gap = в журнале действий есть пробел
-audit-gap-entries-missing = нет действий { $from }–{ $to }
-audit-gap-entry-altered = действие { $number } не такое, каким его записали
-audit-gap-entry-diverged = дальше идёт другое действие { $number }: кластер начал заново без своих последних действий
-audit-gap-entry-missing = нет действия { $from }
-audit-gap-remedy = если они удалены не из-за возраста, скопируйте журнал с другого узла, `--endpoint`, и сравните файлы
-audit-invalid-request-id = напишите его шестнадцатеричными цифрами, как было показано
-audit-outcome-rejected = ОТКАЗ { $code }
-audit-retention-shortened = С { $since } действия хранятся лишь { $kept }: так установлено от имени { $principal }.
-audit-syslog-send-failed = { $server } не принимает действий
-audit-syslog-send-failed-remedy = проверьте адрес и сервер журналов; в следующий раз эти действия будут отправлены снова
+audit-gap = в журнале аудита есть пропуск
+audit-gap-entries-missing = отсутствуют записи аудита { $from }–{ $to }
+audit-gap-entry-altered = запись аудита { $number } изменена после создания
+audit-gap-entry-diverged = далее идёт другая запись { $number }: кластер восстановлен без последних записей аудита
+audit-gap-entry-missing = отсутствует запись аудита { $from }
+audit-gap-remedy = если записи удалены не по сроку хранения, экспортируйте журнал с другого узла (`--endpoint`) и сравните файлы
+audit-invalid-request-id = ожидается шестнадцатеричный идентификатор запроса
+audit-outcome-rejected = ОТКЛОНЕНО { $code }
+audit-retention-shortened = С { $since } записи аудита хранятся только { $kept } (изменено от имени { $principal }).
+audit-syslog-send-failed = не удалось отправить записи аудита на { $server }
+audit-syslog-send-failed-remedy = проверьте адрес и сервер syslog; следующий экспорт отправит эти записи повторно
 audit-undo-confirm = { $count ->
     [one] Отменить { $count } действие?
     [few] Отменить { $count } действия?
@@ -52,4 +52,4 @@ audit-verify-range-full = записи с 1 по { $last }
 audit-verify-range-partial = записи с { $first } по { $last }; БОЛЕЕ РАННИХ ЗАПИСЕЙ ЗДЕСЬ НЕТ
 audit-verify-two-hashes = запись { $number } встречается с двумя хешами, как после восстановления из резервной копии
 audit-verify-undecodable = запись { $number } повреждена или создана более новой версией
-response-empty-audit-entry = содержит действие, но не указывает, какое именно
+response-empty-audit-entry = содержит пустую запись аудита

@@ -1,7 +1,7 @@
 ### Commands for queues and calendars.
 
 duration-on-average = в среднем { $time }
-preview-contacts-stranded = обращения ({ $contacts }) потеряют свой шлюз: места за ними сохранятся, но предлагать их не будут, пока шлюз не подключится в другом городе
+preview-contacts-stranded = обращения ({ $contacts }) потеряют входной шлюз: места в очереди сохранятся, но предлагать их не будут, пока шлюз не подключится к другой площадке
 preview-for-now = пока что { $what }
 preview-offered-immediately = { $count ->
     [one] { $count } обращение сразу предложат оператору
@@ -10,14 +10,14 @@ preview-offered-immediately = { $count ->
 }
 preview-overflow-callback = новым клиентам перезвонят по очереди
 preview-overflow-queue = новые обращения будут ждать в очереди { $queue }, пока она их принимает
-preview-overflow-rejected = новым обращениям БУДЕТ ОТКАЗАНО
+preview-overflow-rejected = новые обращения будут ОТКЛОНЕНЫ
 preview-queue-agents = очередь { $queue }, операторов в системе: { $before } → { $after }
 preview-queue-reopens = снова принимает обращения
-preview-unavailable = ни один узел сейчас не может сказать, что будет дальше
-preview-would-be-rejected = сейчас в этом БЫЛО БЫ ОТКАЗАНО: { $why }
+preview-unavailable = ни один узел сейчас не может спрогнозировать последствия
+preview-would-be-rejected = сейчас команда была бы ОТКЛОНЕНА: { $why }
 queue-close-confirm = Закрыть { $queue } до { $until }?
 queue-close-plan-name = закрыть { $queue }
-queue-flush-confirm-action = отказать тем, кто ждёт
+queue-flush-confirm-action = отклонить ожидающие обращения
 queue-plan-accepts-again = снова будет принимать обращения по графику работы
 queue-plan-agents-keep-contacts = обращения, которые уже у операторов, останутся у них
 queue-plan-closed-until = она закрыта до { $until }
@@ -27,11 +27,11 @@ queue-plan-contacts-kept = { $count ->
    *[other] { $count } обращений ждут и сохранят свои места
 }
 queue-plan-contacts-rejected = { $count ->
-    [one] { $count } обращение ПОЛУЧИТ ОТКАЗ
-    [few] { $count } обращения ПОЛУЧАТ ОТКАЗ
-   *[other] { $count } обращений ПОЛУЧАТ ОТКАЗ
+    [one] { $count } обращение будет ОТКЛОНЕНО
+    [few] { $count } обращения будут ОТКЛОНЕНЫ
+   *[other] { $count } обращений будут ОТКЛОНЕНЫ
 }
-queue-plan-not-closed = её никто не закрывал: когда она открыта, определяют часы работы
+queue-plan-not-closed = очередь не закрывали вручную; она работает по графику
 queue-plan-reopens = следующее открытие: { $until }
 queue-plan-replaces-closure = прежнее закрытие перестанет действовать (должно было длиться до: { $time })
 queue-plan-waiting-longest = { $waiting }, дольше всех — { $time }

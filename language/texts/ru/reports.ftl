@@ -1,14 +1,14 @@
 ### Reports.
 
-mail-address-invalid = напишите адрес так: noc@example.com
+mail-address-invalid = ожидается адрес вида noc@example.com
 mail-not-sent = письмо не отправлено
-mail-sendmail-failed-cause = { $program } не справился: { $status }
-mail-sendmail-failed-remedy = посмотрите, что он написал выше, и журнал почтовой системы; затем отправьте ещё раз
+mail-sendmail-failed-cause = ошибка { $program }: { $status }
+mail-sendmail-failed-remedy = проверьте вывод выше и журнал почтовой системы и повторите попытку
 mail-sendmail-missing-cause = не удалось запустить { $program }: { $error }
 mail-sendmail-missing-remedy = установите почтовую систему с этой программой, например msmtp-mta или postfix, или укажите программу через --sendmail
 mail-sent = отправлено: { $recipients }
 mail-subject-invalid = это должна быть одна строка не длиннее 200 байт
-mail-too-large-cause = файлы вместе больше { $megabytes } МБ, а столько мало какая почта принимает
+mail-too-large-cause = размер вложений превышает { $megabytes } МБ — лимит большинства почтовых систем
 mail-too-large-remedy = отправьте меньше файлов или отчёты с более длинными интервалами
 report-comparison-note = { $days ->
     [one] в скобках — то же время на { $days } день раньше
@@ -16,22 +16,22 @@ report-comparison-note = { $days ->
    *[other] в скобках — то же время на { $days } дней раньше
 }
 report-contacts-deleted = Обращения, закрытые до { $time }, уже удалены.
-report-contacts-suffix-match = НИКОГО не знаем как { $name }: так заканчиваются эти номера.
+report-contacts-suffix-match = Точного совпадения с { $name } нет: показаны номера, оканчивающиеся этими цифрами.
 report-contacts-truncated = Возможно, есть и более ранние обращения: их покажет большее число в `--last`.
-report-drill-down-hint = обращения, из которых складывается число: `{ $command }`, с его временем в --from и --to
+report-drill-down-hint = чтобы увидеть обращения, учтённые в показателе, выполните `{ $command }` с его периодом в --from и --to
 report-file-extension-invalid = имя файла должно заканчиваться на .csv, .xlsx или .parquet
-report-interval-invalid = напишите week, day или 15m, 30m, 1h …: в сутках должно быть целое число интервалов
+report-interval-invalid = ожидается week, day или интервал, на который сутки делятся без остатка, например 15m, 30m или 1h
 report-outbound-calls-note = { $calls ->
     [one] { $calls } звонок клиенту: его показывает `--calls`
     [few] { $calls } звонка клиентам: их показывает `--calls`
    *[other] { $calls } звонков клиентам: их показывает `--calls`
 }
-report-row-total = всё время
+report-row-total = итого
 report-rows-written = { $file }: строк — { $rows }
-report-time-invalid = напишите длительность (7d), день (2026-12-20) или время (2026-12-20T08:00)
-report-time-zone = время по { $zone }
+report-time-invalid = ожидается длительность (7d), дата (2026-12-20) или время (2026-12-20T08:00)
+report-time-zone = часовой пояс: { $zone }
 report-write-failed = не удалось записать { $file }
-report-write-failed-remedy = проверьте место или выберите другое; в листе XLSX не больше 1 048 576 строк, в CSV — сколько угодно
+report-write-failed-remedy = проверьте путь или выберите другой; лист XLSX вмещает до 1 048 576 строк, у CSV ограничений нет
 response-lacks-record = не содержит записи
 response-time-out-of-range = содержит время после 2999 года
 response-time-zone-invalid = содержит часовой пояс, который не удаётся прочитать: { $why }

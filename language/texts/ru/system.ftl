@@ -28,6 +28,6 @@ os-name-not-known = такого имени нет
 os-network-unreachable = сеть недоступна (ошибка { $code })
 os-no-route-to-host = нет маршрута к этому адресу (ошибка { $code })
 os-no-space-left = на диске нет места (ошибка { $code })
-os-no-such-file = такого файла или папки нет (ошибка { $code })
+os-no-such-file = нет такого файла или каталога (ошибка { $code })
 os-permission-denied = нет доступа (ошибка { $code })
 os-read-only-file-system = файловая система только для чтения (ошибка { $code })

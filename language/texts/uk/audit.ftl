@@ -3,29 +3,29 @@
 audit-cursor-invalid-cause = це не курсор експорту журналу аудиту
 audit-cursor-invalid-remedy = вкажіть інший файл курсора або видаліть цей, щоб експортувати з початку
 audit-cursor-unwritable-warning = попередження: не вдається записати { $file } ({ $error }), тож після ротації експорт почнеться з початку; скористайтеся --cursor-file
-audit-entries-expired = Дії до { $time } видалено.
+audit-entries-expired = Записи до { $time } видалено.
 audit-export-done = { $count ->
-    [one] у { $file } додано { $count } дію
-    [few] у { $file } додано { $count } дії
-   *[other] у { $file } додано { $count } дій
+    [one] у { $file } додано { $count } запис аудиту
+    [few] у { $file } додано { $count } записи аудиту
+   *[other] у { $file } додано { $count } записів аудиту
 }
-audit-export-failed = дій не записано
-audit-export-foreign-file = його останній рядок — не дія з журналу дій
+audit-export-failed = записи аудиту не експортовано
+audit-export-foreign-file = його останній рядок не є записом аудиту
 audit-export-incomplete-cause = вузли, що відповідають, не мають частини записів за той час
 audit-export-incomplete-remedy = спробуйте пізніше або запитайте інший вузол, `--endpoint`; якщо їх більше немає на жодному вузлі, запишіть те, що є, в інший файл: `quorumcall audit export - > FILE`
 audit-export-locked = його зараз записує інший експорт
 audit-export-outdated-remedy = установіть тут програму того самого випуску, що й у кластері
-audit-gap = у журналі дій є прогалина
-audit-gap-entries-missing = бракує дій { $from }–{ $to }
-audit-gap-entry-altered = дія { $number } не така, як її записали
-audit-gap-entry-diverged = далі йде інша дія { $number }: кластер почав наново без своїх останніх дій
-audit-gap-entry-missing = бракує дії { $from }
-audit-gap-remedy = якщо їх видалено не через вік, скопіюйте журнал з іншого вузла, `--endpoint`, і порівняйте файли
-audit-invalid-request-id = напишіть його шістнадцятковими цифрами, як було показано
-audit-outcome-rejected = ВІДМОВА { $code }
-audit-retention-shortened = Від { $since } дії зберігаються лише { $kept }: так установлює { $principal }.
-audit-syslog-send-failed = { $server } не приймає дій
-audit-syslog-send-failed-remedy = перевірте адресу й сервер журналів; наступного разу ці дії буде надіслано знову
+audit-gap = у журналі аудиту є пропуск
+audit-gap-entries-missing = бракує записів аудиту { $from }–{ $to }
+audit-gap-entry-altered = запис аудиту { $number } змінено після створення
+audit-gap-entry-diverged = далі йде інший запис { $number }: кластер відновлено без останніх записів аудиту
+audit-gap-entry-missing = бракує запису аудиту { $from }
+audit-gap-remedy = якщо записи видалено не через строк зберігання, експортуйте журнал з іншого вузла (`--endpoint`) і порівняйте файли
+audit-invalid-request-id = очікується шістнадцятковий ідентифікатор запиту
+audit-outcome-rejected = ВІДХИЛЕНО { $code }
+audit-retention-shortened = Від { $since } записи аудиту зберігаються лише { $kept } (змінено від імені { $principal }).
+audit-syslog-send-failed = не вдалося надіслати записи аудиту на { $server }
+audit-syslog-send-failed-remedy = перевірте адресу й сервер syslog; наступний експорт надішле ці записи повторно
 audit-undo-confirm = { $count ->
     [one] Скасувати { $count } дію?
     [few] Скасувати { $count } дії?
@@ -52,4 +52,4 @@ audit-verify-range-full = записи з 1 по { $last }
 audit-verify-range-partial = записи з { $first } по { $last }; ПОПЕРЕДНІХ ЗАПИСІВ ТУТ НЕМАЄ
 audit-verify-two-hashes = запис { $number } трапляється з двома хешами, як після відновлення з резервної копії
 audit-verify-undecodable = запис { $number } пошкоджено або створено новішою версією
-response-empty-audit-entry = містить дію, але не вказує, яку саме
+response-empty-audit-entry = містить порожній запис аудиту

@@ -1,7 +1,7 @@
 ### Commands for queues and calendars.
 
 duration-on-average = у середньому { $time }
-preview-contacts-stranded = звернення ({ $contacts }) втратять свій шлюз: місця за ними збережуться, але пропонувати їх не будуть, доки шлюз не під’єднається в іншому місті
+preview-contacts-stranded = звернення ({ $contacts }) втратять вхідний шлюз: місця в черзі збережуться, але пропонувати їх не будуть, доки шлюз не під’єднається до іншого майданчика
 preview-for-now = поки що { $what }
 preview-offered-immediately = { $count ->
     [one] { $count } звернення відразу запропонують оператору
@@ -10,14 +10,14 @@ preview-offered-immediately = { $count ->
 }
 preview-overflow-callback = новим клієнтам передзвонять по черзі
 preview-overflow-queue = нові звернення чекатимуть у черзі { $queue }, поки вона їх приймає
-preview-overflow-rejected = новим зверненням БУДЕ ВІДМОВЛЕНО
+preview-overflow-rejected = нові звернення буде ВІДХИЛЕНО
 preview-queue-agents = черга { $queue }, операторів у системі: { $before } → { $after }
 preview-queue-reopens = знову приймає звернення
-preview-unavailable = жоден вузол зараз не може сказати, що буде далі
-preview-would-be-rejected = зараз у цьому БУЛО Б ВІДМОВЛЕНО: { $why }
+preview-unavailable = жоден вузол зараз не може спрогнозувати наслідки
+preview-would-be-rejected = зараз команду було б ВІДХИЛЕНО: { $why }
 queue-close-confirm = Закрити { $queue } до { $until }?
 queue-close-plan-name = закрити { $queue }
-queue-flush-confirm-action = відмовити тим, хто чекає
+queue-flush-confirm-action = відхилити звернення, що очікують
 queue-plan-accepts-again = знову прийматиме звернення за графіком роботи
 queue-plan-agents-keep-contacts = звернення, які вже в операторів, залишаться в них
 queue-plan-closed-until = вона закрита до { $until }
@@ -27,11 +27,11 @@ queue-plan-contacts-kept = { $count ->
    *[other] { $count } звернень чекають і збережуть свої місця
 }
 queue-plan-contacts-rejected = { $count ->
-    [one] { $count } звернення ОТРИМАЄ ВІДМОВУ
-    [few] { $count } звернення ОТРИМАЮТЬ ВІДМОВУ
-   *[other] { $count } звернень ОТРИМАЮТЬ ВІДМОВУ
+    [one] { $count } звернення буде ВІДХИЛЕНО
+    [few] { $count } звернення буде ВІДХИЛЕНО
+   *[other] { $count } звернень буде ВІДХИЛЕНО
 }
-queue-plan-not-closed = її ніхто не закривав: коли вона відкрита, визначають години роботи
+queue-plan-not-closed = чергу не закривали вручну; вона працює за графіком
 queue-plan-reopens = наступне відкриття: { $until }
 queue-plan-replaces-closure = попереднє закриття вже не діятиме (мало тривати до: { $time })
 queue-plan-waiting-longest = { $waiting }, найдовше — { $time }

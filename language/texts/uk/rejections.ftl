@@ -1,29 +1,25 @@
 ### Command rejections. Each id is `rejection-` and the error code.
 
-rejection-address-taken = ця адреса вже у вузла { $node }; спершу приберіть його або виберіть іншу
+rejection-address-taken = цю адресу використовує вузол { $node }; спершу виведіть його з кластера або виберіть іншу адресу
 rejection-agent-busy = у { $agent } ще є звернення
 rejection-already-initialised = кластер уже створено
 rejection-authority-elsewhere = ключа центру сертифікації немає на жодному вузлі
-rejection-bad-snapshot = знімок не прийнято: { $what }
+rejection-bad-snapshot = некоректний знімок: { $what }
 rejection-channel-not-taken = черга { $queue } не приймає звернень цим каналом
-rejection-contact-id-reused = ідентифікатор { $contact } має інше звернення
-rejection-contact-over = звернення { $contact } закінчено. Якщо це повтор запиту, усе зроблено; якщо клієнт хоче чогось знову, створіть для цього звернення з іншим id
+rejection-contact-id-reused = ідентифікатор { $contact } уже використано для іншого звернення
+rejection-contact-over = звернення { $contact } завершено. Якщо це повтор запиту, нічого робити не потрібно; для нового запиту клієнта створіть звернення з іншим id
 rejection-customer-busy = клієнт уже на лінії, у зверненні { $contact }
-rejection-cut-off = { $site } відрізано від інших міст, і воно обслуговує лише своїх клієнтів: запитайте ще раз, коли воно повернеться
-rejection-drill-over = збій навчань { $drill } уже закінчився; місто повертається
-rejection-drill-overload = під час навчань роботи буде більше, ніж подужають оператори: черга { $queue }
-rejection-drill-running = навчання { $drill } ще тривають; двох одночасно не буває
+rejection-cut-off = майданчик { $site } в автономному режимі й обслуговує лише місцевих клієнтів: повторіть після відновлення зв’язку
+rejection-drill-over = фаза збою навчань { $drill } завершилася; майданчик відновлюється
+rejection-drill-overload = навчання перевантажать чергу { $queue }
+rejection-drill-running = навчання { $drill } ще тривають; одночасно можна проводити лише одні навчання
 rejection-drill-unsafe = навчання в { $site } стали б справжньою аварією: { $why }
-rejection-fewer-voters = { $count ->
-    [one] із голосом лишиться { $count } вузол замість { $now }; якщо так і задумано, підтвердьте, що досить меншої кількості
-    [few] із голосом лишаться { $count } вузли замість { $now }; якщо так і задумано, підтвердьте, що досить меншої кількості
-   *[other] із голосом лишиться { $count } вузлів замість { $now }; якщо так і задумано, підтвердьте, що досить меншої кількості
-}
+rejection-fewer-voters = кількість вузлів із правом голосу зменшиться з { $now } до { $count }; якщо так і задумано, підтвердьте зменшення
 rejection-identity-revoked = посвідчення { $principal } відкликано
 rejection-in-use = { $id } ще використовується: { $what }
 rejection-invalid-address = «{ $text }» — не host:port
-rejection-invalid-attributes = атрибути не прийнято: { $what }
-rejection-invalid-config = налаштування не прийнято: { $what }
+rejection-invalid-attributes = некоректні атрибути: { $what }
+rejection-invalid-config = некоректна конфігурація: { $what }
 rejection-invalid-id = { $kind ->
     [telephone-number] «{ $text }» — не номер телефону
     [language] «{ $text }» — не код мови
@@ -31,47 +27,47 @@ rejection-invalid-id = { $kind ->
    *[other] «{ $text }» не годиться як ідентифікатор
 }
 rejection-invalid-label = текст має займати від 1 до 200 байтів і не містити керівних символів: «{ $text }»
-rejection-island-over = { $site } уже не відрізано: зверніться до кластера
+rejection-island-over = майданчик { $site } вийшов з автономного режиму: надішліть запит кластеру
 rejection-last-admin = не лишиться жодного адміністратора з чинним сертифікатом; спершу видайте сертифікат іншому
 rejection-last-voter = не лишиться жодного вузла з голосом
-rejection-leader-stays = лідер лишається: { $why }
-rejection-limit-reached = { $what }: не більше { $max }
-rejection-malformed = неправильний запит: { $what }
+rejection-leader-stays = лідерство не передано: { $why }
+rejection-limit-reached = перевищено ліміт ({ $what }): не більше { $max }
+rejection-malformed = некоректні дані: { $what }
 rejection-named-twice = { $kind ->
-    [skill] навичку { $text } названо двічі
-    [queue] чергу { $text } названо двічі
-    [team] команду { $text } названо двічі
-    [site] місто { $text } названо двічі
-    [language] мову { $text } названо двічі
-    [group] групу { $text } названо двічі
-    [attribute] атрибут { $text } названо двічі
-   *[other] { $text } названо двічі
+    [skill] навичку { $text } указано двічі
+    [queue] чергу { $text } указано двічі
+    [team] команду { $text } указано двічі
+    [site] майданчик { $text } указано двічі
+    [language] мову { $text } указано двічі
+    [group] групу { $text } указано двічі
+    [attribute] атрибут { $text } указано двічі
+   *[other] { $text } указано двічі
 }
-rejection-needs-upgrade = для цього потрібна версія правил { $needs }, а кластер працює за версією { $now }; завершіть оновлення: `quorumcall cluster finalize-upgrade`
+rejection-needs-upgrade = потрібен рівень функцій { $needs }, а кластер працює на рівні { $now }; завершіть оновлення: `quorumcall cluster finalize-upgrade`
 rejection-no-connector = у { $site } жоден конектор не має зв’язку з кластером
-rejection-no-site = ні звернення, ні його шлюз не вказує міста
-rejection-node-dropped = вузол { $node } вже не входить до кластера: за мить його приберуть, і машина зможе приєднатися заново з порожньою текою
+rejection-no-site = майданчик не вказано ні у зверненні, ні для його вхідного шлюзу
+rejection-node-dropped = вузол { $node } більше не входить до кластера й невдовзі буде видалений; машина зможе приєднатися знову з порожнім каталогом даних
 rejection-node-identity = { $name } — ім’я вузла, і воно діє, доки вузол у кластері; щоб відкликати його, приберіть вузол: `node remove`
-rejection-node-leaving = вузол { $node } саме прибирають
-rejection-node-stays = вузол { $node } не прибирають
+rejection-node-leaving = вузол { $node } виводять із кластера
+rejection-node-stays = вузол { $node } не виводиться з кластера
 rejection-not-a-replay = цей кластер створено не для відтворень; час журналу веде його лідер
 rejection-not-elevated = нічого не змінено: { $why }. Щоб отримати дозвіл на зміни на певний час, напишіть у консолі `:elevate 15m ПРИЧИНА`
 rejection-not-first = команда, яка переводить час, має бути першою у своєму записі
 rejection-not-initialised = кластер ще не створено
-rejection-not-permitted = { $principal } не має на це права; потрібна одна з ролей: { $roles }
+rejection-not-permitted = доступ заборонено: для { $principal } потрібна одна з ролей: { $roles }
 rejection-not-yours = { $principal } не може діяти від імені { $owner }
 rejection-out-of-range = { $what }: { $value }, а треба від { $min } до { $max }
-rejection-out-of-scope = це поза командами, чергами й містами, якими обмежено права { $principal }
-rejection-part-missing = далі місто має передати частину { $next }
-rejection-phone-silent = { $phone } не дзвонить: { $why }
+rejection-out-of-scope = запит виходить за межі команд, черг і майданчиків, доступних { $principal }
+rejection-part-missing = порушено порядок злиття: очікується частина { $next }
+rejection-phone-silent = не вдалося викликати { $phone }: { $why }
 rejection-queue-closed = черга { $queue } закрита
 rejection-reason-missing = потрібна причина
 rejection-request-from-future = запит датовано майбутнім; перевірте годинник
-rejection-request-reused = цей ідентифікатор запиту вже має інша команда
-rejection-request-too-old = запит надто старий, щоб відрізнити його від повтору; перевірте, що є зараз, і повторіть команду
-rejection-reserved-name = ім’я { $name } зайняте: усе, що починається з node-, належить вузлам
-rejection-rules-unknown = кластер працює за версією правил { $version }, а ця програма знає версію { $known }: установіть новішу програму
-rejection-stale-revision = { $id }: зараз ревізія { $actual }, а не { $expected }; перевірте ще раз
+rejection-request-reused = цей ідентифікатор запиту вже використано для іншої команди
+rejection-request-too-old = запит надто старий для перевірки на повтор; перевірте поточний стан і надішліть новий запит
+rejection-reserved-name = ім’я { $name } недоступне: префікс node- зарезервовано для вузлів
+rejection-rules-unknown = кластер працює на рівні функцій { $version }, а ця програма підтримує рівні до { $known }: установіть новіший випуск
+rejection-stale-revision = { $id } змінено (ревізія { $actual }, очікувалася { $expected }); оновіть дані й повторіть спробу
 rejection-stale-session = сеанс { $agent } закінчився
 rejection-stale-token = пропозиція звернення { $contact } уже недійсна: воно { $state }
 rejection-time-goes-back = час журналу ніколи не йде назад
@@ -81,38 +77,38 @@ rejection-token-revoked = токен відкликано
 rejection-token-unknown = такого токена немає; можливо, він з іншого кластера або давно недійсний
 rejection-token-used = токен уже використано: за ним приєднався вузол { $node }
 rejection-unknown = { $kind ->
-    [queue] черги { $id } немає
-    [agent] оператора { $id } немає
-    [site] міста { $id } немає
-    [skill] навички { $id } немає
-    [calendar] календаря { $id } немає
-    [principal] нікого з ім’ям { $id } немає
-    [contact] звернення { $id } немає
-    [live-contact] звернення { $id } немає серед незавершених
-    [recording-of] запису розмови для звернення { $id } немає
-    [colleague] колеги { $id } немає
-    [consultation] консультації { $id } немає
-    [drill] навчань { $id } не було
-    [elevation] дозволу на зміни { $id } немає
-    [alarm] тривоги { $id } немає
-    [node] вузла { $id } немає
-    [token] токена { $id } немає
-    [timetable] правил { $id } немає
-    [SSH-key] ключа SSH { $id } немає
-    [session] сеансу { $id } немає
-    [invitation] такого запрошення немає: його використано або воно вже не діє
+    [queue] чергу { $id } не знайдено
+    [agent] оператора { $id } не знайдено
+    [site] майданчик { $id } не знайдено
+    [skill] навичку { $id } не знайдено
+    [calendar] календар { $id } не знайдено
+    [principal] обліковий запис { $id } не знайдено
+    [contact] звернення { $id } не знайдено
+    [live-contact] активне звернення { $id } не знайдено
+    [recording-of] запис розмови для звернення { $id } не знайдено
+    [colleague] колегу { $id } не знайдено
+    [consultation] консультацію { $id } не знайдено
+    [drill] навчання { $id } не знайдено
+    [elevation] дозвіл на зміни { $id } не знайдено
+    [alarm] тривогу { $id } не знайдено
+    [node] вузол { $id } не знайдено
+    [token] токен { $id } не знайдено
+    [timetable] правила { $id } не знайдено
+    [SSH-key] ключ SSH { $id } не знайдено
+    [session] сеанс { $id } не знайдено
+    [invitation] запрошення не знайдено: його використано або воно вже не діє
     [word-of-the-OpenID-provider-for] немає підтвердження від провайдера OpenID для { $id }
     [password-of] { $id } не має пароля
-    [certificate] сертифіката { $id } немає
-    [ingress] шлюзу { $id } немає
-    [break] перерви { $id } немає
-    [disposition] підсумку { $id } немає
-    [island] відрізаного міста тут немає
-    [webhook] вебхука { $id } немає
+    [certificate] сертифікат { $id } не знайдено
+    [ingress] вхідний шлюз { $id } не знайдено
+    [break] перерву { $id } не знайдено
+    [disposition] результат звернення { $id } не знайдено
+    [island] майданчик не перебуває в автономному режимі
+    [webhook] вебхук { $id } не знайдено
     [sender] { $id } більше не надсилає подій цього вебхука
-   *[other] немає: { $kind } { $id }
+   *[other] не знайдено: { $kind } { $id }
 }
-rejection-wrong-node = вузол { $node } нікого не приймає: { $why }
-rejection-wrong-site-state = стан міста { $site }: { $state }
+rejection-wrong-node = вузол { $node } не приймає сеансів: { $why }
+rejection-wrong-site-state = операція недоступна, стан майданчика { $site }: { $state }
 rejection-wrong-state = звернення { $contact } зараз не в тому стані: { $state }
-rejection-wrong-version = у кластера версія { $now }; підняти її можна до { $next }, а не до { $to }
+rejection-wrong-version = рівень функцій кластера — { $now }; його можна підвищити до { $next }, а не до { $to }

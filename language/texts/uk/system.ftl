@@ -28,6 +28,6 @@ os-name-not-known = такого імені немає
 os-network-unreachable = мережа недоступна (помилка { $code })
 os-no-route-to-host = немає маршруту до цієї адреси (помилка { $code })
 os-no-space-left = на диску немає місця (помилка { $code })
-os-no-such-file = такого файла або теки немає (помилка { $code })
+os-no-such-file = немає такого файла або каталогу (помилка { $code })
 os-permission-denied = немає доступу (помилка { $code })
 os-read-only-file-system = файлова система лише для читання (помилка { $code })

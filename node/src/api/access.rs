@@ -54,7 +54,9 @@ impl<RT: AsyncRuntime> Access<RT> {
         let gateway = centre.principal(who).filter(|known| known.roles.contains(Role::Gateway))?;
         let city = gateway.site.as_ref()?;
         let is_cut_off = city == drill.site() && city.as_str() != self.site;
-        is_cut_off.then(|| format!("drill {} goes on: {city} hears no other city", drill.id))
+        is_cut_off.then(|| {
+            format!("drill {} is in progress: {city} is partitioned from the other sites", drill.id)
+        })
     }
 }
 
@@ -69,7 +71,7 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
             let now = self.sessions.now(centre);
             return match is_admitted(centre, caller, now) {
                 Ok(until) => Ok(until.map(|until| Duration::from_millis(until.since(now).0))),
-                Err(why) => Err(format!("{why}, or this node has not heard of it yet")),
+                Err(why) => Err(format!("{why}, or it has not been replicated to this node yet")),
             };
         };
         // A node that this replica may not know yet has its identity checked on each call. Node ids
@@ -84,7 +86,9 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
 
     fn allows(&self, caller: Option<&Caller>, path: &str) -> Result<(), Status> {
         let rule = rule(path);
-        let rule = rule.ok_or_else(|| Status::unimplemented(format!("there is no {path} here")))?;
+        let rule = rule.ok_or_else(|| {
+            Status::unimplemented(format!("{path} is not available on this node"))
+        })?;
         if let Some(up) = self.fence.standing().filter(|_| !is_fence_exempt(path)) {
             return Err(Status::unavailable(up.to_string()));
         }
@@ -107,7 +111,9 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
         }
         match (rule, caller) {
             (Rule::Nameless, _) => Ok(()),
-            (_, None) => Err(Status::unauthenticated(format!("{path} takes a certificate"))),
+            (_, None) => {
+                Err(Status::unauthenticated(format!("{path} requires a client certificate")))
+            }
             (_, Some(caller)) => {
                 let (view, principal) = (self.state.view(), &caller.principal);
                 let centre = view.centre();
@@ -120,12 +126,12 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
                     match centre.version() {
                         // A node without state must return a retryable error.
                         0 => Status::unavailable(
-                            "this node has not heard of anybody yet: it has just joined, or its \
-                             cluster is just beginning; ask another one",
+                            "this node has no principals yet: it has just joined, or the cluster \
+                             is still bootstrapping; try another node",
                         ),
                         _ => {
                             if is_administration(path) {
-                                tracing::warn!(caller = %principal, path, why, "administration refused");
+                                tracing::warn!(caller = %principal, path, why, "administrative request rejected");
                             }
                             refused(why)
                         }
@@ -142,9 +148,11 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
         path: &str,
     ) -> BoxFuture<'static, Result<Caller, Status>> {
         let may_carry = match carrier {
-            None => Err(Status::unauthenticated("whoever carries a key needs a certificate")),
+            None => {
+                Err(Status::unauthenticated("forwarding an API key requires a client certificate"))
+            }
             Some(_) if !accepts_secret(secret, path) => {
-                Err(Status::permission_denied(format!("{path} does not take keys of programs")))
+                Err(Status::permission_denied(format!("{path} does not accept API keys")))
             }
             Some(carrier) => self.admits(carrier).map(drop).map_err(Status::permission_denied),
         };
@@ -163,7 +171,9 @@ impl<RT: AsyncRuntime> Gate for Access<RT> {
         let key = is_ssh_login_secret(secret).then(|| key_of(secret.as_bytes()));
         let sessions = self.sessions.clone();
         Box::pin(async move {
-            let key = key.ok_or_else(|| Status::permission_denied("this is no log-in by SSH"))?;
+            let key = key.ok_or_else(|| {
+                Status::permission_denied("the request does not come from an SSH login")
+            })?;
             Ok(sessions.find(&key).await?.0)
         })
     }
@@ -200,12 +210,10 @@ pub(crate) fn is_admitted(
             let removed = |holder: &Holder| holder.unlisted.is_some() && holder.is_past(*at);
             Err(match centre.holder(principal).is_some_and(removed) {
                 true => format!(
-                    "the certificate {serial:032x} of {principal} is not good: somebody of this name \
-                     was removed; `quorumcall identity issue` makes a new one"
+                    "certificate {serial:032x} of {principal} is invalid: a principal with this \
+                     name was removed; issue a new certificate with `quorumcall identity issue`"
                 ),
-                false => format!(
-                    "the certificate {serial:032x} of {principal} is not good: it was revoked"
-                ),
+                false => format!("certificate {serial:032x} of {principal} has been revoked"),
             })
         }
         Proof::Key(key) => match centre.owner_of(key, now) {
@@ -219,15 +227,16 @@ pub(crate) fn is_admitted(
                     (_, true) => "session",
                     _ => "SSH key",
                 };
-                Err(format!("the {kind} of {principal} is not good: it was revoked or has expired"))
+                Err(format!("the {kind} of {principal} has been revoked or has expired"))
             }
         },
         Proof::SshCertificate(from) if centre.admits_by_ssh(principal, *from) => Ok(None),
         Proof::SshCertificate(_) if centre.is_revoked(principal) => {
-            Err(format!("{principal} was revoked"))
+            Err(format!("access for {principal} has been revoked"))
         }
         Proof::SshCertificate(_) => Err(format!(
-            "the SSH certificate of {principal} is from before this name was revoked or removed"
+            "the SSH certificate of {principal} was issued before that principal was revoked or \
+             removed"
         )),
         Proof::Unrecorded { verified, session } => match centre.owner_of(session, now) {
             Some((owner, until)) if owner == principal => Ok(until),

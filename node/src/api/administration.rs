@@ -136,7 +136,7 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
             Ok(view) => match is_admitted(view.centre(), caller, view.centre().now()) {
                 Ok(_) => Ok(None),
                 Err(words) => {
-                    tracing::warn!(caller = %caller.principal, why = words, "administration refused");
+                    tracing::warn!(caller = %caller.principal, why = words, "administrative request rejected");
                     Err(Status::permission_denied(words))
                 }
             },
@@ -167,10 +167,10 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         let wish = Submission { request: None, command, ..drain.clone() };
         match RT::timeout(LEADER_TRANSFER_TIMEOUT, self.lead.transfer(wish)).await {
             Ok(transferred) => {
-                tracing::info!(?transferred, "the lead leaves before a site is drained")
+                tracing::info!(?transferred, "leadership transfer before site drain finished")
             }
             Err(_) => {
-                tracing::warn!("the lead does not leave in time: a site is drained that has it")
+                tracing::warn!("leadership transfer timed out; draining the leader's site anyway")
             }
         }
     }
@@ -258,7 +258,8 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
 /// Rejection for an administrative command without a request id, whose retries could not be
 /// deduplicated.
 pub(super) const NO_REQUEST: Rejection = Rejection::RequestMissing {
-    why: "administration carries a request: a random id, and when it was asked first",
+    why: "an administrative command must include a request id (random) and the time it was first \
+          issued",
 };
 
 /// Returns why a management method must not accept `command`: it is reserved for nodes or is not
@@ -274,7 +275,7 @@ fn wrong_method_reason(principal: &PrincipalId, command: &Option<Group>) -> Opti
     match terms.sent_by {
         SentBy::Nodes(why) => Some(why),
         _ if terms.is_administration() => None,
-        _ => Some("this is no act of administration"),
+        _ => Some("not an administrative command"),
     }
 }
 
@@ -287,7 +288,7 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
         let caller = who(&message)?;
         let api::ConfigureRequest { request, reason, command } = message.into_inner();
         if caller.proof.is_program() && !command.as_ref().is_some_and(is_for_programs) {
-            let words = "keys of programs register webhooks, and configure nothing else";
+            let words = "API keys can configure webhooks only";
             return Err(Status::permission_denied(words));
         }
         self.administer(caller, request, reason, command.map(Group::Config)).await
@@ -319,9 +320,12 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
             // The replicated state does not know which nodes are currently reachable voters.
             if !remaining_quorum(&self.node, self.lead.leader(), &loss.site).kept {
                 let site = loss.site.clone();
-                let why = Rejection::DrillUnsafe { site, why: "too few voters answer elsewhere" };
+                let why = Rejection::DrillUnsafe {
+                    site,
+                    why: "too few voters are reachable at other sites",
+                };
                 let path = "/quorumcall.api.v1.Administration/SteerDrill";
-                tracing::warn!(caller = %caller.principal, path, %why, "administration refused");
+                tracing::warn!(caller = %caller.principal, path, %why, "administrative request rejected");
                 return Ok(rejection_response(&why));
             }
         }
@@ -343,7 +347,7 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
     ) -> Result<Response<Answer>, Status> {
         let caller = who(&message)?;
         let api::SteerAgentRequest { request, reason, command } = message.into_inner();
-        let takes = Some("SteerAgent takes set_ready, set_not_ready and force_log_out");
+        let takes = Some("SteerAgent accepts only set_ready, set_not_ready and force_log_out");
         self.administer_checked(caller, request, reason, command.map(Group::Agent), takes).await
     }
 
@@ -361,7 +365,7 @@ impl<RT: AsyncRuntime> Administration for AdministrationService<RT> {
                 self.administer_monitoring(listening, caller, request, reason, command).await
             }
             _ => {
-                let takes = Some("SteerContact takes move, remove and overhear");
+                let takes = Some("SteerContact accepts only move, remove and overhear");
                 self.administer_checked(caller, request, reason, command.map(Group::Contact), takes)
                     .await
             }

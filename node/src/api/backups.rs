@@ -45,8 +45,8 @@ const NOT_PERMITTED: &str = "not-permitted";
 const SAVE: &str = "/quorumcall.api.v1.Backups/Save";
 /// Error message for a node whose events exist only in its log, which the backup's snapshot would
 /// truncate.
-const EVENT_LOSS_MESSAGE: &str = "this node cannot write events and is alone in its cluster, so a backup \
-                            could lose them; check its folder events, and try again";
+const EVENT_LOSS_MESSAGE: &str = "this node cannot write events and is the cluster's only node, so taking a backup could lose \
+     them; check its events directory and try again";
 
 /// Streams cluster backups from this node's data.
 pub struct BackupsService<RT: AsyncRuntime> {
@@ -86,15 +86,21 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
             // A snapshot already in progress may be too old, so keep triggering until one is recent
             // enough.
             let asked = self.node.raft().trigger().snapshot().await;
-            asked.map_err(|_| Status::unavailable("the node is ending; ask another"))?;
+            asked.map_err(|_| {
+                Status::unavailable(
+                    "the node is shutting down; request the backup from another node",
+                )
+            })?;
             if RT::Instant::now() >= until {
-                return Err(Status::unavailable("no snapshot could be made in time; ask another"));
+                return Err(Status::unavailable("timed out creating a snapshot; try another node"));
             }
             RT::sleep(POLL_INTERVAL).await;
         }
         let store = self.snapshots.clone();
         let latest = RT::spawn_blocking(move || store.latest()).await.map_err(failed)?;
-        latest.map_err(failed)?.ok_or_else(|| Status::unavailable("the node has nothing yet"))
+        latest
+            .map_err(failed)?
+            .ok_or_else(|| Status::unavailable("the node has no data to back up yet"))
     }
 
     /// Records the backup in the audit log.
@@ -129,7 +135,7 @@ impl<RT: AsyncRuntime> BackupsService<RT> {
                 principal,
                 ?reason,
                 with_authority,
-                "a backup is taken that the audit trail does not have: the upgrade is not finished"
+                "backup not recorded in the audit log: the upgrade has not been finalised"
             );
             return Ok(());
         }
@@ -200,16 +206,16 @@ impl BackupInProgress {
             let (piece, sending) = match read.await {
                 Ok(read) => read,
                 Err(error) => {
-                    tracing::error!(%error, "a backup cannot be read any further");
+                    tracing::error!(%error, "reading backup data failed");
                     return;
                 }
             };
             self = sending;
             let left = until.saturating_duration_since(RT::Instant::now());
             let next = match piece {
-                _ if left.is_zero() => {
-                    Some(Err(Status::deadline_exceeded("the backup was not taken within an hour")))
-                }
+                _ if left.is_zero() => Some(Err(Status::deadline_exceeded(
+                    "the backup download did not finish within an hour",
+                ))),
                 Ok(piece) => match check_stream_access(&self.state, &self.principal, SAVE) {
                     Ok(()) => piece.map(Ok),
                     Err(why) => Some(Err(Status::permission_denied(format!("{SAVE} {why}")))),
@@ -225,7 +231,7 @@ impl BackupInProgress {
                     let Self { disk, taken_ms, .. } = self;
                     let recorded = RT::spawn_blocking(move || record_backup(&*disk, taken_ms));
                     if let Ok(Err(error)) = recorded.await {
-                        tracing::warn!(%error, "storing the time of the last backup failed");
+                        tracing::warn!(%error, "failed to store the time of the last backup");
                     }
                     return;
                 }
@@ -233,7 +239,7 @@ impl BackupInProgress {
                 Ok(_) => return,
                 Err(_) => {
                     let principal = self.principal.as_str();
-                    tracing::warn!(principal, "a backup is not taken any further, and ends");
+                    tracing::warn!(principal, "backup download stalled; aborting");
                     return;
                 }
             }
@@ -251,7 +257,7 @@ fn backup_response_stream(
         }
         let next = match ready!(from.poll_recv(context)) {
             Some(next) => next,
-            None => Some(Err(Status::deadline_exceeded("the backup was not taken in time"))),
+            None => Some(Err(Status::deadline_exceeded("the backup download timed out"))),
         };
         is_over = !matches!(next, Some(Ok(_)));
         Poll::Ready(next.map(|next| next.map(|bytes| SaveBackupResponse { bytes })))
@@ -268,7 +274,7 @@ impl<RT: AsyncRuntime> Backups for BackupsService<RT> {
     ) -> Result<Response<Self::SaveStream>, Status> {
         let place = self.at_a_time.clone().try_acquire_owned();
         let place = place.map_err(|_| {
-            Status::unavailable(format!("{AT_A_TIME} backups are being sent by this node"))
+            Status::unavailable(format!("this node is already sending {AT_A_TIME} backups"))
         })?;
         let caller = who(&request)?;
         let SaveBackupRequest { passphrase, request, reason } = request.into_inner();

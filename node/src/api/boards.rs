@@ -88,7 +88,9 @@ impl<RT: AsyncRuntime> Boards for BoardsService<RT> {
     ) -> Result<Response<Self::FollowStream>, Status> {
         let principal = caller(&request)?;
         let place = self.places.clone().try_acquire_owned().map_err(|_| {
-            let words = format!("this node tells {FOLLOWED_MAX} boards already; ask another one");
+            let words = format!(
+                "this node is already serving {FOLLOWED_MAX} dashboard streams; try another node"
+            );
             Status::unavailable(words)
         })?;
         let following = BoardSubscription {
@@ -199,7 +201,7 @@ impl<RT: AsyncRuntime> BoardSubscription<RT> {
 
     async fn answer(&mut self) -> Result<api::FollowResponse, Status> {
         if self.is_shutting_down() {
-            return Err(Status::unavailable("this node is ending; ask another one"));
+            return Err(Status::unavailable("this node is shutting down; connect to another node"));
         }
         let now = RT::Instant::now();
         let node = self.reads.node().clone();

@@ -35,8 +35,9 @@ pub(super) async fn knows_erased<RT: AsyncRuntime>(node: &Node<RT>) -> Result<()
     };
     RT::timeout(CATCH_UP_TIMEOUT, caught_up).await.map_err(|_| {
         Status::unavailable(
-            "this node does not know yet whether customers were erased while it was away, and shows \
-             no past contacts until it has caught up with the leader; ask another node, or try again",
+            "this node cannot serve past contacts until it has caught up with the leader, \
+             because customers may have been erased while it was offline; try again or use \
+             another node",
         )
     })
 }

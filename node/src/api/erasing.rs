@@ -78,11 +78,13 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
         let caller = who(&message)?;
         let api::EraseCustomerRequest { request, reason, customer } = message.into_inner();
         if !(1..=CUSTOMER_BYTES_MAX).contains(&customer.len()) || customer.contains('\0') {
-            let why = format!("a customer's number or id has 1 to {CUSTOMER_BYTES_MAX} bytes");
+            let why =
+                format!("a customer number or id must be 1 to {CUSTOMER_BYTES_MAX} bytes long");
             return Ok(refused("malformed", why));
         }
         if is_withheld(&customer) {
-            let why = "this stands for a number that is withheld, and is no customer's";
+            let why = "this value is a placeholder for a withheld number and does not identify a \
+                       customer";
             return Ok(refused("malformed", why));
         }
         // Catch up first, because the erasure key may have just been created.
@@ -162,7 +164,7 @@ impl<RT: AsyncRuntime> AdministrationService<RT> {
 fn mark_partially_committed(answer: Response<api::Answer>) -> Response<api::Answer> {
     let words = |why: &str| {
         let why = why.strip_prefix(NOTHING_DONE).unwrap_or(why);
-        format!("the customer is erased only in part: {why}")
+        format!("the customer was only partially erased: {why}")
     };
     answer.map(|api::Answer { answer }| {
         let answer = answer.map(|outcome| match outcome {
@@ -197,13 +199,14 @@ fn missing_records_redirect(
     let able = others.iter().filter(|(_, lacking)| knows_all(lacking));
     let able: Vec<_> = able.map(|(address, _)| address.as_str()).collect();
     Some(match able.is_empty() {
-        true => "nothing was done: records are missing or damaged at this node, and recordings that \
-                 only they name would be kept; no node has all records yet: nodes fetch missing ones \
-                 from each other, but damaged files must be moved away first"
+        true => "nothing was done: records on this node are missing or damaged, so recordings \
+                 referenced only by them would not be erased; no node has all records yet: nodes \
+                 fetch missing records from each other, but damaged files must be moved aside \
+                 first"
             .to_owned(),
         false => format!(
-            "nothing was done: records are missing or damaged at this node, and recordings that \
-             only they name would be kept; ask {} instead",
+            "nothing was done: records on this node are missing or damaged, so recordings \
+             referenced only by them would not be erased; use {} instead",
             able.join(" or ")
         ),
     })

@@ -52,7 +52,9 @@ impl<RT: AsyncRuntime> GatewayCertificates for GatewayCertificatesService<RT> {
             let view = view.map_err(|error| Status::unavailable(error.to_string()))?;
             let centre = view.centre();
             if centre.is_replay() {
-                return Err(Status::failed_precondition("a replay cluster renews no certificates"));
+                return Err(Status::failed_precondition(
+                    "a replay cluster does not renew certificates",
+                ));
             }
             let holder = centre.holder(&caller.principal);
             let mut listed = holder.into_iter().flat_map(|holder| &holder.certificates);
@@ -60,7 +62,9 @@ impl<RT: AsyncRuntime> GatewayCertificates for GatewayCertificatesService<RT> {
             (listed, centre.now(), centre.version(), way_in(centre, &caller))
         };
         let listed = listed.ok_or_else(|| {
-            Status::failed_precondition("the certificate is not listed: it was issued offline")
+            Status::failed_precondition(
+                "the certificate is not registered because it was issued offline",
+            )
         })?;
         let is_due = listed.expires < now.plus(RENEWAL_WINDOW);
         // Certificates have a resolution of seconds.

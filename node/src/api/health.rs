@@ -80,7 +80,7 @@ impl<RT: AsyncRuntime> Health for HealthService<RT> {
     ) -> Result<Response<HealthCheckResponse>, Status> {
         let service = request.into_inner().service;
         if !is_served(&service) {
-            return Err(Status::not_found("there is no such service here"));
+            return Err(Status::not_found("unknown service"));
         }
         Ok(Response::new(answer(status(&self.0))))
     }

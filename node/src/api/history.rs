@@ -60,7 +60,7 @@ impl<RT: AsyncRuntime> HistoryService<RT> {
         roles: &'static [Role],
     ) -> Result<VisibleScope, Status> {
         let sight = VisibleScope::of(&caller(request)?, roles, self.node.state());
-        sight.map_err(|why| Status::permission_denied(format!("the history {why}")))
+        sight.map_err(|why| Status::permission_denied(format!("history {why}")))
     }
 
     /// Runs `read` on a blocking thread once no other read is in progress.
@@ -100,12 +100,12 @@ impl<RT: AsyncRuntime> History for HistoryService<RT> {
         let sight = self.sight(&request, READER_ROLES)?;
         let api::GetCurveRequest { from_ms, to_ms, points } = request.into_inner();
         if !(1..=POINTS_MAX).contains(&points) {
-            let words = format!("a curve has from 1 to {POINTS_MAX} points, not {points}");
+            let words = format!("a time series must have 1 to {POINTS_MAX} points, not {points}");
             return Err(Status::invalid_argument(words));
         }
         if to_ms.checked_sub(from_ms).is_none_or(|time| time > TIME_SERIES_MS_MAX) {
             return Err(Status::invalid_argument(
-                "a curve is about 31 days at most, ahead in time",
+                "a time series must end after it starts and span at most 31 days",
             ));
         }
         let screens = self.node.screens().clone();

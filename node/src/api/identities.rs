@@ -78,18 +78,18 @@ impl CertificateSpec {
         let api::IssueCertificateRequest { request, reason, principal, signing_request, days } =
             message;
         let Some(issued) = &request else {
-            let why = "a certificate is asked for under a request";
+            let why = "issuing a certificate requires a request id";
             return Err(refusal(Rejection::RequestMissing { why }));
         };
         let subject = PrincipalId::new(&principal).map_err(refusal)?;
         let key = SigningRequest::parse(&signing_request).map_err(|error| {
-            let words = format!("its signing request: {error}");
+            let words = format!("invalid certificate signing request: {error}");
             Box::new(refused("malformed", words).into_inner())
         })?;
         let days = if days == 0 { DAYS } else { days };
         if days > DAYS_MAX {
             let (value, max) = (u64::from(days), u64::from(DAYS_MAX));
-            let what = "days for which a certificate is valid";
+            let what = "certificate validity (days)";
             return Err(refusal(Rejection::OutOfRange { what, value, min: 1, max }));
         }
         let begins = issued.issued_at_ms.saturating_sub(SKEW_MS);
@@ -124,14 +124,14 @@ impl<RT: AsyncRuntime> IdentitiesService<RT> {
         let authority = match kept {
             Ok(Ok(Some(authority))) => authority,
             Ok(Ok(None)) => {
-                let why = "this node does not have the key of the cluster's authority";
+                let why = "this node does not hold the cluster's CA key";
                 return self.redirect_to_voters(why, true);
             }
             Ok(Err(error)) => {
-                tracing::error!(%error, "the key of the authority cannot be read");
-                return self.elsewhere("the key of the authority cannot be read here");
+                tracing::error!(%error, "failed to read the CA key");
+                return self.elsewhere("this node cannot read the CA key");
             }
-            Err(_) => return self.elsewhere("this node ends"),
+            Err(_) => return self.elsewhere("this node is shutting down"),
         };
         // This also detects late retries, since request ids are deduplicated for only ten minutes.
         let is_listed = match self.node.catch_up().await {
@@ -161,8 +161,8 @@ impl<RT: AsyncRuntime> IdentitiesService<RT> {
                 roles,
             }),
             Err(error) => {
-                tracing::error!(%error, "no certificate can be signed");
-                self.elsewhere("no certificate can be signed here")
+                tracing::error!(%error, "certificate signing failed");
+                self.elsewhere("certificate signing failed on this node")
             }
         }
     }

@@ -109,7 +109,7 @@ pub(super) fn rejection_response(why: &Rejection) -> Response<api::Answer> {
 pub(super) fn who<T>(request: &Request<T>) -> Result<Caller, Status> {
     // The server attaches the caller to each request.
     let caller = request.extensions().get::<Caller>().cloned();
-    caller.ok_or_else(|| Status::unauthenticated("no certificate"))
+    caller.ok_or_else(|| Status::unauthenticated("no client certificate was presented"))
 }
 
 pub(super) fn caller<T>(request: &Request<T>) -> Result<PrincipalId, Status> {

@@ -14,7 +14,7 @@ use crate::submit::{Answer, answer_to_wire};
 
 /// Error message that makes clients fail over to a node that may have the records.
 pub(super) const TRY_ANOTHER_NODE: &str =
-    "records of the past are still on their way to this node; ask another";
+    "this node is still receiving historical records; try another node";
 
 /// Seconds after which a retry on this node is worthwhile.
 const RETRY_DELAY_S: &str = "10";
@@ -31,7 +31,10 @@ pub(super) fn not_found_message<RT: AsyncRuntime>(
     let others =
         others.iter().map(|(other, _)| heard.get(other).map(Vec::as_slice).unwrap_or_default());
     (!is_elsewhere(&own, others)).then(|| {
-        format!("records are missing or damaged at every node; according to the rest, {nothing}")
+        format!(
+            "some records are missing or damaged on every node; according to the remaining \
+                 records, {nothing}"
+        )
     })
 }
 
@@ -58,7 +61,7 @@ pub(super) fn unreadable(error: &StorageError) -> Status {
     match error {
         // Clients retry until the index is ready.
         StorageError::Unindexed { .. } => Status::unavailable(error.to_string()),
-        error => too_early(&format!("the records of this node cannot be read: {error}")),
+        error => too_early(&format!("cannot read this node's records: {error}")),
     }
 }
 

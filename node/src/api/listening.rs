@@ -56,8 +56,8 @@ impl PendingMonitorRequest {
             rejection_response(&Rejection::PhoneSilent { phone, why })
         };
         match told {
-            Ok(Some(ListenerPhone::Busy)) => silent("it is in a call"),
-            Ok(Some(ListenerPhone::Unreachable)) => silent("it is off, or no line leads to it"),
+            Ok(Some(ListenerPhone::Busy)) => silent("the phone is on another call"),
+            Ok(Some(ListenerPhone::Unreachable)) => silent("the phone is off or unreachable"),
             Ok(Some(ListenerPhone::Rings) | None) | Err(_) => answer,
         }
     }

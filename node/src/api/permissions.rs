@@ -272,7 +272,8 @@ pub(super) fn check_stream_access(
 
 /// Like [`check_stream_access`], but uses a state that is already locked.
 pub(super) fn may(centre: &Centre, principal: &PrincipalId, path: &str) -> Result<(), String> {
-    let (rule, limit) = rules(path).ok_or_else(|| format!("there is no {path} here"))?;
+    let (rule, limit) =
+        rules(path).ok_or_else(|| format!("{path} is not available on this node"))?;
     check(rule, principal, || centre.roles_of(principal))?;
     let needed = match rule {
         Rule::AnyOf(needed) => needed,
@@ -315,7 +316,7 @@ fn check(rule: Rule, who: &PrincipalId, roles: impl FnOnce() -> Roles) -> Result
     }
     let plural = if needed.iter().count() > 1 { "one of the roles" } else { "the role" };
     let held =
-        if held.is_empty() { "none that this node knows of".into() } else { held.to_string() };
+        if held.is_empty() { "no roles known to this node".into() } else { held.to_string() };
     Err(format!("takes {plural} {needed}; {who} has {held}"))
 }
 

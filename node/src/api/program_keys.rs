@@ -102,10 +102,10 @@ impl<RT: AsyncRuntime> ApiKeys<RT> {
                 }
                 Ok(Caller::new(principal, Proof::Key(key)))
             }
-            None if is_current => Err(Status::unauthenticated(
-                "this key is not good: it was revoked, has expired, or never was one",
-            )),
-            _ => Err(not_done("no majority says now whether this key is good; try again")),
+            None if is_current => {
+                Err(Status::unauthenticated("the API key is unknown, revoked or expired"))
+            }
+            _ => Err(not_done("cannot verify the API key: no quorum; try again")),
         }
     }
 
@@ -143,7 +143,7 @@ impl<RT: AsyncRuntime> ApiKeys<RT> {
         if matches!(answer, Ok(Answer::Committed { .. })) {
             self.told().insert(key.clone(), now + KEY_AUDIT_INTERVAL);
         } else {
-            tracing::warn!(%principal, key = %name, "a program came in, and the audit trail could not be told");
+            tracing::warn!(%principal, key = %name, "failed to record API key use in the audit log");
         }
     }
 }

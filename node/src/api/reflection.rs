@@ -38,27 +38,27 @@ fn answer(question: ServerReflectionRequest) -> ServerReflectionResponse {
             let file_descriptor_proto = vec![file.clone()];
             Answer::FileDescriptorResponse(FileDescriptorResponse { file_descriptor_proto })
         }
-        None => error(Code::NotFound, format!("there is no {name} here")),
+        None => error(Code::NotFound, format!("{name} is not available on this node")),
     };
     let message = match &question.message_request {
         Some(Question::FileByFilename(name)) => file(contract().file(name), name),
         Some(Question::FileContainingSymbol(name)) => file(contract().file_of(name), name),
         Some(Question::FileContainingExtension(_)) => {
-            error(Code::NotFound, "there are no extensions here".to_owned())
+            error(Code::NotFound, "extensions are not supported".to_owned())
         }
         Some(Question::AllExtensionNumbersOfType(name)) => match contract().file_of(name) {
             Some(_) => Answer::AllExtensionNumbersResponse(ExtensionNumberResponse {
                 base_type_name: name.clone(),
                 extension_number: Vec::new(),
             }),
-            None => error(Code::NotFound, format!("there is no {name} here")),
+            None => error(Code::NotFound, format!("{name} is not available on this node")),
         },
         Some(Question::ListServices(_)) => {
             let services = contract().services().iter();
             let service = services.map(|name| ServiceResponse { name: name.clone() }).collect();
             Answer::ListServicesResponse(ListServiceResponse { service })
         }
-        None => error(Code::InvalidArgument, "a question asks for something".to_owned()),
+        None => error(Code::InvalidArgument, "the reflection request is empty".to_owned()),
     };
     ServerReflectionResponse {
         valid_host: question.host.clone(),

@@ -44,7 +44,7 @@ pub async fn store_dashboard_snapshots<RT: AsyncRuntime>(
             }
             // Do not store a stale view.
             Ok(None) => {}
-            Err(why) => tracing::debug!(%why, "a screen is left out"),
+            Err(why) => tracing::debug!(%why, "dashboard snapshot skipped"),
         }
         next = begun + every;
     }
@@ -77,6 +77,6 @@ async fn keep<RT: AsyncRuntime>(reads: &ReadsService<RT>, screen: api::Screen) {
         screens.expire(at)
     });
     if let Ok(Err(error)) = kept.await {
-        tracing::warn!(%error, "screens cannot be kept now");
+        tracing::warn!(%error, "failed to store dashboard snapshots");
     }
 }

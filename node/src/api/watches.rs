@@ -316,12 +316,12 @@ impl EventKindSet {
         }
         if kinds.len() > KINDS_MAX {
             return Err(Status::invalid_argument(format!(
-                "a filter names {KINDS_MAX} kinds at most"
+                "a filter can list at most {KINDS_MAX} event kinds"
             )));
         }
         kinds.iter().try_fold(Self(0), |Self(set), number| match Kind::try_from(*number) {
             Ok(Kind::Unspecified) | Err(_) => {
-                let words = format!("kind {number} of events is unknown to this version");
+                let words = format!("event kind {number} is not supported by this version");
                 Err(Status::invalid_argument(words))
             }
             Ok(kind) => Ok(Self(set | 1 << kind as u32)),

@@ -33,7 +33,8 @@ impl<RT: AsyncRuntime> WorkService<RT> {
             Err(words) => return Ok(refused("malformed", words)),
         };
         if session.is_none() && !self.intake.is_gateway(&principal) {
-            let why = "an agent says from which session it acts: the metadata quorumcall-session is missing";
+            let why = "agent commands must identify their session: the quorumcall-session \
+                       metadata is missing";
             return Ok(rejection_response(&Rejection::SessionMissing { why }));
         }
         let age_ms = match event_age(request.metadata()) {
@@ -56,16 +57,17 @@ impl<RT: AsyncRuntime> WorkService<RT> {
 fn session(metadata: &MetadataMap) -> Result<Option<u64>, String> {
     let Some(value) = metadata.get(SESSION) else { return Ok(None) };
     let epoch = value.to_str().ok().and_then(|digits| digits.parse().ok());
-    epoch.map(Some).ok_or_else(|| {
-        format!("malformed: {SESSION} must be the epoch of a session in decimal digits")
-    })
+    epoch
+        .map(Some)
+        .ok_or_else(|| format!("malformed: {SESSION} must be a session epoch as a decimal integer"))
 }
 
 fn event_age(metadata: &MetadataMap) -> Result<Option<u64>, String> {
     let Some(value) = metadata.get(EVENT_AGE) else { return Ok(None) };
     let age = value.to_str().ok().and_then(|digits| digits.parse().ok());
-    age.map(Some)
-        .ok_or_else(|| format!("malformed: {EVENT_AGE} must be milliseconds in decimal digits"))
+    age.map(Some).ok_or_else(|| {
+        format!("malformed: {EVENT_AGE} must be a number of milliseconds as a decimal integer")
+    })
 }
 
 commands! {

@@ -81,9 +81,9 @@ pub enum StartError {
     #[error(transparent)]
     Storage(#[from] StorageError),
     /// The Raft configuration is inconsistent.
-    #[error("settings of Raft refused: {0}")]
+    #[error("invalid Raft settings: {0}")]
     Config(#[from] openraft::ConfigError),
-    #[error("Raft does not start: {0}")]
+    #[error("Raft failed to start: {0}")]
     Raft(String),
     /// Applying the log halted this node.
     #[error(transparent)]

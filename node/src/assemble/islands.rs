@@ -106,7 +106,7 @@ impl<RT: AsyncRuntime, L: RaftLogStorage<Types<RT>>> IslandHost<RT> for SharedIs
             let IslandDir { disk, mut log, records, observer } = folder;
             let marker = DiskIdentity::open(&*disk)?;
             if marker.cluster != self.marker.cluster {
-                return Err("it is of another cluster".into());
+                return Err("it belongs to another cluster".into());
             }
             // The island may belong to a node that previously used this disk.
             let node = acd::ids::NodeId(marker.node);

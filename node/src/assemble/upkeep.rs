@@ -15,7 +15,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
     /// Starts peer discovery, CA key replication and certificate renewal.
     pub(super) fn start_peer_upkeep(&self, key_kept: &CaKeyPresence) {
         let discovery = discover::<RT>(self.directory.clone(), self.peers.clone());
-        self.spawn_until_shutdown("who gets to know peers", discovery);
+        self.spawn_until_shutdown("peer discovery", discovery);
         let authority_key = CaKeyReplicator {
             raft: self.raft.clone(),
             node: self.node(),
@@ -26,7 +26,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             keeper: self.keeper.clone(),
             key_kept: key_kept.clone(),
         };
-        self.spawn_until_shutdown("the keeper of the authority's key", authority_key.watch());
+        self.spawn_until_shutdown("the CA key watcher", authority_key.watch());
         let renewal = Renewal {
             raft: self.raft.clone(),
             node: self.node(),
@@ -37,7 +37,7 @@ impl<RT: AsyncRuntime> Assembly<RT> {
             keeper: self.keeper.clone(),
             wall: self.wall.clone(),
         };
-        self.spawn_until_shutdown("the renewal of the certificate", renewal.watch());
+        self.spawn_until_shutdown("certificate renewal", renewal.watch());
     }
 
     /// Starts the tasks that fetch missing records, delete expired ones and maintain the index.
@@ -86,6 +86,6 @@ impl<RT: AsyncRuntime> Assembly<RT> {
     pub(super) fn start_fence_expiry(&self) {
         let fence = self.fence.clone();
         let watch = async move { fence.watch::<RT>().await };
-        self.spawn_until_shutdown("the watch over the fence", watch);
+        self.spawn_until_shutdown("the fence watcher", watch);
     }
 }

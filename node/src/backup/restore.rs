@@ -120,18 +120,19 @@ pub async fn restore(
     let BackupContents { ref head, at, ref mut centre, ref authority } = contents;
     let known = centre.erasures().key();
     if request.erased.key.is_some() && known.is_some() && known != request.erased.key {
-        let what = "the list of erased customers is another cluster's";
+        let what = "the list of erased customers belongs to another cluster";
         return Err(BackupError::bad(&path, what));
     }
     let cluster = <[u8; 16]>::try_from(&head.cluster[..]).map(u128::from_be_bytes);
-    let cluster = ClusterId(cluster.map_err(|_| BackupError::bad(&path, "it names no cluster"))?);
+    let cluster = ClusterId(
+        cluster.map_err(|_| BackupError::bad(&path, "the backup contains no cluster id"))?,
+    );
     let (incarnation, epoch, new_cluster) = request.chance;
     let sealed = authority.as_ref().filter(|_| !request.new_authority);
     let (authority, operator) = match (sealed, &request.passphrase) {
         _ if request.authority.is_some() => {
             let given = request.authority.filter(|given| given.cluster() == cluster);
-            let other =
-                || BackupError::bad(&path, "the authority that was given is another cluster's");
+            let other = || BackupError::bad(&path, "the specified CA belongs to another cluster");
             (given.ok_or_else(other)?, None)
         }
         (None, _) => {
@@ -254,7 +255,8 @@ fn read(source: &BackupSource<'_>) -> Result<BackupContents, BackupError> {
         match item {
             Item::Head(found) => head = Some(found),
             Item::State(bytes) => {
-                let so_far = restorer.take().ok_or_else(|| bad("its state is torn".into()))?;
+                let so_far =
+                    restorer.take().ok_or_else(|| bad("the cluster state is truncated".into()))?;
                 let more = so_far.push(&bytes).map_err(|why| bad(why.to_string()))?;
                 restorer = Some(more);
             }
@@ -263,14 +265,14 @@ fn read(source: &BackupSource<'_>) -> Result<BackupContents, BackupError> {
         }
         Ok(())
     })?;
-    let head: BackupHead = head.ok_or_else(|| bad("it has no head".into()))?;
+    let head: BackupHead = head.ok_or_else(|| bad("the backup header is missing".into()))?;
     let at = head.log_id.map(log_id_from_stored);
-    let at = at.ok_or_else(|| bad("it is of no place in the log".into()))?;
+    let at = at.ok_or_else(|| bad("the backup has no log position".into()))?;
     // The new epoch needs one more entry and one more term.
     if at.index == u64::MAX || at.committed_leader_id().term == u64::MAX {
-        return Err(bad("its place in the log is the last there can be".into()));
+        return Err(bad("the backup's log position is at the maximum value".into()));
     }
-    let restorer = restorer.ok_or_else(|| bad("its state is torn".into()))?;
+    let restorer = restorer.ok_or_else(|| bad("the cluster state is truncated".into()))?;
     let centre = restorer.finish().map_err(|why| bad(why.to_string()))?;
     Ok(BackupContents { head, at, centre, authority })
 }
@@ -304,7 +306,7 @@ fn operator(centre: &Centre, named: Option<PrincipalId>) -> Result<PrincipalId, 
             Err(BackupError::Admin { what })
         }
         None => centre.admins().next().cloned().ok_or_else(|| BackupError::Admin {
-            what: "nobody has the role admin in this cluster".to_owned(),
+            what: "no principal has the admin role in this cluster".to_owned(),
         }),
     }
 }
@@ -395,7 +397,10 @@ fn write_records(source: &BackupSource<'_>, disk: &RealDisk, to: u64) -> Result<
             }
             Item::Records(bytes) => {
                 let Some((name, file, at)) = &mut open else {
-                    return Err(BackupError::bad(path, "records without a file"));
+                    return Err(BackupError::bad(
+                        path,
+                        "the backup has records that belong to no file",
+                    ));
                 };
                 file.write_at(*at, &bytes).map_err(StorageError::io("write", name))?;
                 *at += bytes.len() as u64;
@@ -420,7 +425,7 @@ fn write_records(source: &BackupSource<'_>, disk: &RealDisk, to: u64) -> Result<
     let reach = looked.segments.last().map(|segment| segment.to);
     match reach {
         Some(reach) if reach == to => Ok(()),
-        _ => Err(BackupError::bad(path, "its records do not reach as far as its state")),
+        _ => Err(BackupError::bad(path, "the backup's records end before its state snapshot")),
     }
 }
 

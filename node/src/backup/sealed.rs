@@ -33,7 +33,9 @@ impl Passphrase {
         let bytes = text.len();
         let is_valid = |bytes| passphrase::BYTES.contains(&bytes);
         if !is_valid(bytes) && !is_valid(passphrase::normalise(text).len()) {
-            return Err(BackupError::Passphrase { what: format!("it has {bytes} bytes") });
+            return Err(BackupError::Passphrase {
+                what: format!("the passphrase is {bytes} bytes long"),
+            });
         }
         Ok(Self(text.to_owned()))
     }
@@ -60,7 +62,7 @@ pub(crate) fn seal(
     let chance = SystemRandom::new();
     let (mut salt, mut nonce) = ([0; SALT_BYTES], [0; NONCE_LEN]);
     let drawn = chance.fill(&mut salt).and_then(|()| chance.fill(&mut nonce));
-    let failed = |_| IdentityError::Crypto { reason: "nothing can be sealed".to_owned() };
+    let failed = |_| IdentityError::Crypto { reason: "encryption failed".to_owned() };
     drawn.map_err(failed)?;
     let key = key(passphrase.0.as_bytes(), ITERATIONS, &salt);
     let key = key.ok_or(ring::error::Unspecified).map_err(failed)?;
@@ -89,7 +91,7 @@ pub(super) fn open(
     passphrase: &Passphrase,
     path: &Path,
 ) -> Result<Authority, BackupError> {
-    let strange = || BackupError::bad(path, "the authority in it is not sealed as it should be");
+    let strange = || BackupError::bad(path, "the encrypted CA in the backup is malformed");
     for candidate in passphrase.candidates() {
         let nonce = Nonce::try_assume_unique_for_key(&sealed.nonce).map_err(|_| strange())?;
         let key = key(candidate.as_bytes(), sealed.iterations, &sealed.salt).ok_or_else(strange)?;

@@ -114,15 +114,15 @@ impl Explain for ConfigError {
                     "E-CONFIG-FILE",
                     tr!("file-read-failed", file = path.display()),
                     error.to_string(),
-                    "save it as UTF-8",
+                    "save the file as UTF-8",
                 )
             }
             Self::File { path, error } => Explanation::new(
                 "E-CONFIG-FILE",
                 tr!("file-read-failed", file = path.display()),
                 error.to_string(),
-                "check the path and who owns the file; `quorumcall-node init`, `join` and `found` make a node's \
-                 folder",
+                "check the file's path and ownership; a node directory is created by \
+                 `quorumcall-node init`, `join` or `bootstrap`",
             ),
             Self::Syntax { path, line, what: why } => {
                 let file = path.display();
@@ -130,7 +130,7 @@ impl Explain for ConfigError {
                     Some(line) => tr!("config-parse-error-line", file, line),
                     None => tr!("config-parse-error", file),
                 };
-                let remedy = "correct the line; docs/node-toml.md lists the keys";
+                let remedy = "correct the line; see docs/node-toml.md for the valid keys";
                 Explanation::new("E-CONFIG-SYNTAX", what, why.clone(), remedy)
             }
             Self::Value { path, line, key, what: why, remedy } => {

@@ -152,7 +152,7 @@ impl Source<'_> {
                 Some(site.span()),
                 "site",
                 error.to_string(),
-                "use a name of a-z, 0-9, `.`, `_` and `-`, of at most 63 characters",
+                "use at most 63 characters from a-z, 0-9, `.`, `_` and `-`",
             )
         })
     }
@@ -170,8 +170,8 @@ impl Source<'_> {
         Err(self.refuse(
             Some(address.span()),
             key,
-            "it is not host:port",
-            "write it as kyiv-1.example:7400, 10.0.0.1:7400 or [fd00::1]:7400",
+            "the value is not a host:port address",
+            "use the form kyiv-1.example:7400, 10.0.0.1:7400 or [fd00::1]:7400",
         ))
     }
 
@@ -183,9 +183,9 @@ impl Source<'_> {
             _ => Err(self.refuse(
                 Some(ip.span()),
                 key,
-                "it is not the IP address of one interface",
-                "write an address of this machine, without a port, as 10.0.0.1 or fd00::1, or \
-                 leave the key out: the system chooses then",
+                "the value is not the IP address of a single interface",
+                "use a local address without a port, such as 10.0.0.1 or fd00::1, or omit the \
+                 key to let the system choose",
             )),
         }
     }
@@ -213,8 +213,8 @@ pub(super) fn parse(text: &str, path: &Path) -> Result<NodeConfig, ConfigError> 
         return Err(source.refuse(
             Some(written.node.span()),
             "node",
-            "nodes are numbered from 1",
-            "use the number that the cluster gave this node",
+            "node ids start at 1",
+            "use the id that the cluster assigned to this node",
         ));
     }
     let folder = path.parent().unwrap_or(Path::new(""));
@@ -262,17 +262,17 @@ fn timing(
             return Err(source.refuse(
                 Some(written.span()),
                 "timing",
-                "there is a profile as well, and only one of them can count",
-                "remove `profile` or `[timing]`",
+                "a profile is also set, and the two are mutually exclusive",
+                "remove either `profile` or `[timing]`",
             ));
         }
         (None, None) => {
             return Err(source.refuse(
                 None,
                 "profile",
-                "it is missing, and so is [timing]",
-                "add profile = \"city\" for round trips of up to 5 ms between the nodes, \
-                 \"metro\" for 20 ms, \"wan\" for 80 ms",
+                "neither a profile nor [timing] is set",
+                "add profile = \"city\" for round-trip times of up to 5 ms between nodes, \
+                 \"metro\" for up to 20 ms, or \"wan\" for up to 80 ms",
             ));
         }
     };

@@ -12,19 +12,23 @@ fn quoted(text: &str) -> String {
 pub(super) fn to_toml(config: &NodeConfig) -> String {
     let mut text = String::new();
     // Writing to a string cannot fail.
-    write(config, &mut text).expect("a string takes everything");
+    write(config, &mut text).expect("writing to a String cannot fail");
     text
 }
 
 fn write(config: &NodeConfig, out: &mut String) -> fmt::Result {
-    writeln!(out, "# What this node is told. Restart the node after a change.")?;
-    writeln!(out, "node = {} # never changes", config.node.0)?;
+    writeln!(out, "# Node configuration. Restart the node after changing this file.")?;
+    writeln!(out, "node = {} # node id; must not be changed", config.node.0)?;
     writeln!(out, "site = {}", quoted(config.site.as_str()))?;
-    writeln!(out, "listen = {} # where it waits for connections", quoted(&config.listen))?;
-    writeln!(out, "address = {} # where others find it", quoted(&config.address))?;
+    writeln!(out, "listen = {} # address to listen on", quoted(&config.listen))?;
+    writeln!(
+        out,
+        "address = {} # address advertised to peers and clients",
+        quoted(&config.address)
+    )?;
     if let Some(source) = config.source {
         let source = quoted(&source.to_string());
-        writeln!(out, "source = {source} # where its connections to others come from")?;
+        writeln!(out, "source = {source} # source address for outgoing connections")?;
     }
     if let Some(data) = config.data.to_str().filter(|data| !data.is_empty()) {
         writeln!(out, "data = {}", quoted(data))?;
@@ -36,7 +40,8 @@ fn write(config: &NodeConfig, out: &mut String) -> fmt::Result {
     match config.timing.profile() {
         Some(profile) => writeln!(
             out,
-            "profile = {} # for round trips of up to {rtt_ms} ms; the same on all nodes",
+            "profile = {} # for round-trip times of up to {rtt_ms} ms; must be the same on all \
+             nodes",
             quoted(profile.word())
         )?,
         None => writeln!(

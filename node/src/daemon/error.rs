@@ -56,10 +56,11 @@ impl Explain for DaemonError {
             Self::Recovery(error) => error.explain(),
             Self::Alone { folder } => Explanation::new(
                 "E-NO-MEMBERS",
-                "the node knows no cluster to be a member of",
+                "the node has no cluster membership",
                 tr!("node-no-members-cause", file = folder),
-                "put founding.toml back as `quorumcall-node found` wrote it, if this cluster has \
-                 never run; otherwise let the node join anew with an empty data folder",
+                "if this cluster has never run, restore founding.toml as written by \
+                 `quorumcall-node bootstrap`; otherwise rejoin the node with an empty data \
+                 directory",
             ),
             Self::Metrics { listen, error } => {
                 let what = tr!("node-metrics-bind-failed", listen);
@@ -68,15 +69,15 @@ impl Explain for DaemonError {
                         "E-METRICS-IN-USE",
                         what,
                         error.to_string(),
-                        "stop the program that has it (`ss -ltnp` shows which), or change `listen` \
-                         under [metrics] in node.toml",
+                        "stop the process that is using the port (find it with `ss -ltnp`), or \
+                         change `listen` under [metrics] in node.toml",
                     ),
                     _ => Explanation::new(
                         "E-METRICS-LISTEN",
                         what,
                         error.to_string(),
-                        "set `listen` under [metrics] in node.toml to an address of this machine \
-                         and a port of 1024 or more, or take [metrics] out",
+                        "set `listen` under [metrics] in node.toml to a local address with a \
+                         port of 1024 or higher, or remove [metrics]",
                     ),
                 }
             }
@@ -84,14 +85,14 @@ impl Explain for DaemonError {
                 "E-NODE-ENDED",
                 "the node cannot continue",
                 why.clone(),
-                "do what it says above",
+                "follow the instructions above",
             ),
             Self::Raft { why } => Explanation::new(
                 "E-RAFT-START",
-                "Raft does not start",
+                "Raft failed to start",
                 why.clone(),
-                "start the node again; if it stays so, keep a copy of the data folder and report \
-                 it",
+                "restart the node; if the error persists, keep a copy of the data directory and \
+                 report the problem",
             ),
         }
     }

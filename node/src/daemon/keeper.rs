@@ -32,7 +32,7 @@ impl FileSecretStore {
         let (path, current) = (self.folder.join(IDENTITY_FILE), &credentials.held().identity);
         let loaded = Identity::load(&path)?;
         if loaded.principal() != current.principal() || loaded.authority() != current.authority() {
-            let what = "it belongs to another principal or cluster";
+            let what = "the file belongs to another principal or cluster";
             return Err(IdentityError::Malformed { path, what });
         }
         for identity in [loaded].into_iter().chain(self.p256(current)) {
@@ -56,13 +56,15 @@ impl FileSecretStore {
             {
                 return Some(kept);
             }
-            Ok(_) => "it is of another node or cluster, or its key is not P-256".to_owned(),
+            Ok(_) => {
+                "the file belongs to another node or cluster, or its key is not P-256".to_owned()
+            }
             Err(IdentityError::File { error, .. }) if error.kind() == ErrorKind::NotFound => {
                 return None;
             }
             Err(error) => error.to_string(),
         };
-        tracing::error!(path = %path.display(), error, "this file is not used");
+        tracing::error!(path = %path.display(), error, "ignoring an invalid identity file");
         None
     }
 }
@@ -79,7 +81,7 @@ impl SecretStore for FileSecretStore {
                     let path = self.ca_key_path();
                     tracing::error!(
                         path = %path.display(),
-                        "this is the authority of another cluster: it is not used"
+                        "ignoring the CA file: it belongs to another cluster"
                     );
                 }
                 Ok(is_ours.then_some(authority))

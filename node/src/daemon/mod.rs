@@ -74,7 +74,8 @@ pub async fn create_data_dir(
         Err(StorageError::NoMarker { .. }) => open::create(&disk, marker).await.map(drop),
         Ok(there) if there == *marker => Ok(()),
         Ok(_) => {
-            let what = "it is of another node, or of another disk of this one".to_owned();
+            let what =
+                "the data belongs to another node, or to a different disk of this node".to_owned();
             Err(StorageError::ForeignMarker { file: MARKER.into(), what }.into())
         }
         Err(error) => Err(error.into()),
@@ -171,7 +172,7 @@ impl Daemon {
         }
         let metrics = endpoint.as_ref().map(Endpoint::address);
         if let Some(endpoint) = endpoint {
-            tracing::info!(address = %endpoint.address(), "metrics are served, without TLS");
+            tracing::info!(address = %endpoint.address(), "serving metrics without TLS");
             let sources = MetricSources { node: node.clone(), log: log.clone(), leaders, about };
             upkeep.push(TokioRuntime::spawn(endpoint.serve(sources)));
         }
@@ -209,7 +210,7 @@ fn threshold() -> Option<Box<dyn LocalAcceptor>> {
     match Socket::bind(&path) {
         Ok(socket) => Some(Box::new(socket)),
         Err(error) => {
-            tracing::error!(path = %path.display(), %error, "nobody can come in by SSH");
+            tracing::error!(path = %path.display(), %error, "SSH login is unavailable");
             None
         }
     }

@@ -24,9 +24,9 @@ pub(super) async fn remove_when_obsolete(node: Node<TokioRuntime>, data: PathBuf
         tokio::time::sleep(POLL_INTERVAL).await;
     }
     match tokio::task::spawn_blocking(move || fs::remove_dir_all(&folder)).await {
-        Ok(Ok(())) => tracing::info!("the record index of older programs is removed"),
+        Ok(Ok(())) => tracing::info!("removed the legacy record index"),
         Ok(Err(error)) => {
-            tracing::warn!(%error, "the record index of older programs cannot be removed");
+            tracing::warn!(%error, "failed to remove the legacy record index");
         }
         // The node is shutting down; the next start will retry.
         Err(_) => {}

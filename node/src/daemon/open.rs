@@ -120,13 +120,19 @@ fn check_marker(setup: &Setup, marker: &DiskIdentity) -> Result<(), StorageError
     let DiskIdentity { cluster, node, incarnation, site } = marker;
     let founder = setup.founding.as_ref().and_then(|founding| founding.member(setup.config.node));
     let what = if *cluster != setup.identity.cluster().0 {
-        format!("it says cluster {cluster:032x}, node.identity {}", setup.identity.cluster())
+        format!(
+            "the data belongs to cluster {cluster:032x}, but node.identity specifies {}",
+            setup.identity.cluster()
+        )
     } else if *node != setup.config.node.0 {
-        format!("it says node {node}, node.toml {}", setup.config.node.0)
+        format!("the data belongs to node {node}, but node.toml specifies {}", setup.config.node.0)
     } else if site != setup.config.site.as_str() {
-        format!("it says site {site}, node.toml {}", setup.config.site)
+        format!("the data belongs to site {site}, but node.toml specifies {}", setup.config.site)
     } else if founder.is_some_and(|founder| founder.incarnation != *incarnation) {
-        format!("it is of another disk of node {node} than {FOUNDING_FILE} names")
+        format!(
+            "the data belongs to a different disk of node {node} than the one recorded in \
+                 {FOUNDING_FILE}"
+        )
     } else {
         return Ok(());
     };
@@ -146,7 +152,7 @@ async fn blocking<T: Send + 'static>(
     match tokio::task::spawn_blocking(work).await {
         Ok(result) => result,
         // The task panicked, which ends the process, or the runtime is shutting down.
-        Err(error) => Err(StorageError::io("open", "the data folder")(io::Error::other(error))),
+        Err(error) => Err(StorageError::io("open", "the data directory")(io::Error::other(error))),
     }
 }
 

@@ -39,10 +39,10 @@ pub(super) async fn log_leader_changes(node: Node<TokioRuntime>, leaders: Arc<Co
             }
             match leader {
                 Some(leader) if leader == node.number() => {
-                    tracing::info!(leader, term, "this node leads");
+                    tracing::info!(leader, term, "became leader");
                 }
-                Some(leader) => tracing::info!(leader, term, "this node follows"),
-                None => tracing::info!(term, "no leader is known"),
+                Some(leader) => tracing::info!(leader, term, "became follower"),
+                None => tracing::info!(term, "no known leader"),
             }
         }
         if metrics.changed().await.is_err() {
@@ -60,7 +60,7 @@ pub(super) async fn log_process_stalls() {
         if late > STALL_THRESHOLD {
             tracing::warn!(
                 for_ms = late.as_millis() as u64,
-                "this node stood still: it was stopped, or its machine had no time for it"
+                "node stalled: the process was suspended or starved of CPU"
             );
         }
     }
@@ -83,8 +83,9 @@ pub(super) async fn warn_if_unreachable(node: Node<TokioRuntime>) {
                     address = says,
                     called_at = at,
                     is_unreached,
-                    "others do not find this node where it is: see firewalls and NAT, correct the address in \
-                     node.toml, or tell the cluster with `quorumcall node address`"
+                    "peers cannot reach this node at its address: check firewalls and NAT, \
+                     correct the address in node.toml, or update the cluster with `quorumcall \
+                     node address`"
                 );
             }
             told.clone_from(&wrong);
@@ -117,8 +118,8 @@ pub(super) async fn mark(log: &FileLog<TokioRuntime>) {
     let log = log.clone();
     match tokio::task::spawn_blocking(move || log.mark()).await {
         Ok(Ok(())) => {}
-        Ok(Err(error)) => tracing::error!(%error, "it is not noted how far the log is durable"),
-        Err(error) => tracing::error!(%error, "it is not noted how far the log is durable"),
+        Ok(Err(error)) => tracing::error!(%error, "failed to record the durable log position"),
+        Err(error) => tracing::error!(%error, "failed to record the durable log position"),
     }
 }
 
@@ -143,11 +144,11 @@ pub(super) async fn finish_bootstrap(node: Node<TokioRuntime>, folder: PathBuf, 
         let _ = tokio::time::timeout(POLL_INTERVAL, applied).await;
     }
     match tokio::task::spawn_blocking(move || founding::close(&folder)).await {
-        Ok(Ok(())) => tracing::info!("the cluster is founded"),
+        Ok(Ok(())) => tracing::info!("cluster bootstrap complete"),
         Ok(Err(error)) => tracing::error!(
             %error,
-            "founding.toml cannot be renamed; move it out of the node's folder: with it a lost \
-             disk would pass for a new one"
+            "failed to rename founding.toml; move it out of the node's directory, or a wiped \
+             disk could be mistaken for a new one"
         ),
         // The node is shutting down; the next start will retry.
         Err(_) => {}

@@ -28,8 +28,8 @@ impl fmt::Display for ActiveFence {
         let seconds = left.as_millis().div_ceil(1_000);
         write!(
             f,
-            "drill {drill} goes on: this node is lost on purpose, for another {seconds} s at most; ask \
-             one of another city"
+            "drill {drill} is in progress: this node is deliberately offline for up to {seconds} \
+             s more; use a node at another site"
         )
     }
 }
@@ -113,7 +113,7 @@ impl Fence {
             self.shared.may_be_up.store(true, Ordering::Release);
         }
         let left_ms = left.as_millis() as u64;
-        tracing::warn!(%drill, left_ms, "this city is lost for a drill: this node cuts itself off");
+        tracing::warn!(%drill, left_ms, "drill started at this site; fencing this node");
         self.shared.raised.notify_waiters();
         self.shared.changed.notify_waiters();
     }
@@ -144,7 +144,7 @@ impl Fence {
         if let Some((drill, _)) = known.up.take() {
             known.cut_off = Some((drill, applied));
             self.shared.may_be_up.store(false, Ordering::Release);
-            tracing::warn!(%drill, "the failure is over: this node takes part again");
+            tracing::warn!(%drill, "failure ended: drill fence lifted; rejoining the cluster");
             self.shared.changed.notify_waiters();
         }
     }

@@ -32,14 +32,14 @@ impl Explain for BootstrapError {
             Self::NotEmpty { path } => Explanation::new(
                 "E-FOUND-NOT-EMPTY",
                 tr!("bootstrap-directory-unusable", file = path.display()),
-                "there is something in it, perhaps the only key of another cluster",
-                "name a folder that is empty or not there",
+                "the directory is not empty and may hold the only copy of another cluster's key",
+                "specify a directory that is empty or does not exist",
             ),
             Self::Folder { path, error } => Explanation::new(
                 "E-FOUND-FOLDER",
                 tr!("file-unusable", file = path.display()),
                 error.to_string(),
-                "name a folder that this user may make",
+                "specify a directory that this user can create",
             ),
         }
     }

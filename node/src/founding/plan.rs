@@ -85,7 +85,7 @@ impl Plan {
                 Some(written.nodes.span()),
                 "nodes",
                 tr!("bootstrap-node-count", max = VOTERS_MAX, number = count),
-                "found it with three or five; others can join later",
+                "bootstrap with three or five nodes; more can join later",
             ));
         }
         let cluster = source.label("cluster", &written.cluster)?;
@@ -99,7 +99,7 @@ impl Plan {
                     Some(node.address.span()),
                     "address",
                     tr!("bootstrap-duplicate-address", address),
-                    "give each node an address of its own",
+                    "give each node a unique address",
                 ));
             }
             let listen = match &node.listen {
@@ -151,10 +151,7 @@ impl Source<'_> {
         let refuse =
             |what: String, remedy: &str| self.refuse(Some(text.span()), "admin", what, remedy);
         let admin = PrincipalId::new(text.as_ref()).map_err(|error| {
-            refuse(
-                error.to_string(),
-                "use a name of a-z, 0-9, `.`, `_` and `-`, of at most 63 characters",
-            )
+            refuse(error.to_string(), "use at most 63 characters from a-z, 0-9, `.`, `_` and `-`")
         })?;
         if node_of(&admin).is_some() {
             return Err(refuse(tr!("bootstrap-admin-reserved-name", admin), "use a person's name"));

@@ -109,7 +109,7 @@ impl BootstrapConfig {
         // Serialisation cannot fail: the record has only strings, numbers, a flag and a trailing
         // table.
         let text = toml::to_string(&record).expect("TOML");
-        format!("# Who founded this cluster. The same on all of its nodes; never changed.\n{text}")
+        format!("# The cluster's initial members. Identical on all nodes; do not edit.\n{text}")
     }
 
     pub fn load(path: &Path) -> Result<Self, ConfigError> {
@@ -118,7 +118,7 @@ impl BootstrapConfig {
 
     /// Parses `founding.toml`. `path` is used in error messages.
     pub fn parse(text: &str, path: &Path) -> Result<Self, ConfigError> {
-        const REMEDY: &str = "restore the file as `quorumcall-node found` wrote it";
+        const REMEDY: &str = "restore the file as written by `quorumcall-node bootstrap`";
         let source = Source { text, path };
         let written: Written = source.read()?;
         let mut members = Vec::new();
@@ -134,7 +134,7 @@ impl BootstrapConfig {
             members.push(member.read(&source, REMEDY)?);
         }
         if members.is_empty() {
-            return Err(source.refuse(None, "members", "there are none", REMEDY));
+            return Err(source.refuse(None, "members", "the list is empty", REMEDY));
         }
         Ok(Self {
             cluster: ClusterId(read_number(&source, "cluster", &written.cluster, REMEDY)?),

@@ -216,19 +216,19 @@ impl Authority {
             (parts.next(), parts.next(), parts.next())
         else {
             return Err(malformed(
-                "an authority is one certificate and one private key, in this order",
+                "a CA file must contain one certificate and one private key, in that order",
             ));
         };
         let certificate = CertificateDer::from(certificate);
-        let key = KeyPair::try_from(key).map_err(|_| malformed("its key is of no known kind"))?;
+        let key = KeyPair::try_from(key).map_err(|_| malformed("the key type is not supported"))?;
         let anchor = anchor_from_trusted_cert(&certificate)
-            .map_err(|_| malformed("its certificate cannot be read"))?;
+            .map_err(|_| malformed("the CA certificate cannot be parsed"))?;
         // Trust anchor fields lack their outer DER tag, so compare suffixes.
         if !key.subject_public_key_info().ends_with(anchor.subject_public_key_info.as_ref()) {
-            return Err(malformed("its key does not belong to its certificate"));
+            return Err(malformed("the private key does not match the certificate"));
         }
         let cluster = cluster_from_subject(anchor.subject.as_ref());
-        let cluster = cluster.ok_or_else(|| malformed("it is no cluster's authority"))?;
+        let cluster = cluster.ok_or_else(|| malformed("the certificate is not a cluster CA"))?;
         Ok(Self { cluster, certificate, issuer: Issuer::new(ca_params(cluster), key) })
     }
 }

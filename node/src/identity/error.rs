@@ -71,7 +71,7 @@ impl Explain for IdentityError {
                     "E-IDENTITY-FILE",
                     what,
                     error.to_string(),
-                    "check the path, and that the user of this program owns the file and its folder",
+                    "check the path, and that the current user owns the file and its directory",
                 )
             }
             Self::Exposed { path, mode } => Explanation::new(
@@ -84,31 +84,32 @@ impl Explain for IdentityError {
                 "E-IDENTITY-MALFORMED",
                 tr!("identity-file-malformed", file = path.display()),
                 *what,
-                "restore the file from where it was made, or issue a new identity",
+                "restore the original file, or issue a new identity",
             ),
             Self::BadCertificate => Explanation::new(
                 "E-CERTIFICATE-BAD",
-                "a certificate cannot be read",
-                "it is not an X.509 certificate of version 3",
-                "use certificates that this cluster issued",
+                "cannot parse a certificate",
+                "it is not an X.509 v3 certificate",
+                "use certificates issued by this cluster",
             ),
             Self::NoPrincipal => Explanation::new(
                 "E-CERTIFICATE-NAMELESS",
-                "a certificate names nobody",
-                "it must have exactly one URI, spiffe://CLUSTER.quorumcall.internal/principal/NAME",
-                "use certificates that this cluster issued",
+                "a certificate does not identify a principal",
+                "it must contain exactly one URI, \
+                 spiffe://CLUSTER.quorumcall.internal/principal/NAME",
+                "use certificates issued by this cluster",
             ),
             Self::OtherCluster { ours, theirs } => Explanation::new(
                 "E-OTHER-CLUSTER",
-                "a certificate is of another cluster",
+                "a certificate belongs to another cluster",
                 tr!("certificate-other-cluster-cause", theirs, ours),
-                "use the identity that was issued by this cluster; look for mixed-up folders",
+                "use an identity issued by this cluster; check whether directories were mixed up",
             ),
             Self::NotSigned { principal } => Explanation::new(
                 "E-CERTIFICATE-FOREIGN",
                 tr!("certificate-wrong-issuer", principal),
-                "the signature or its purpose does not fit",
-                "restore the file from where it was made, or issue a new identity",
+                "the signature or key usage is invalid",
+                "restore the original file, or issue a new identity",
             ),
             Self::OutOfDate { principal, limit, now, over } => {
                 let (what, kind) = match *over {
@@ -119,38 +120,38 @@ impl Explain for IdentityError {
                     "E-CERTIFICATE-DATE",
                     what,
                     tr!("certificate-validity-cause", kind, limit, now),
-                    "correct the clock if it is wrong, else issue a new identity",
+                    "correct the system clock if it is wrong; otherwise issue a new identity",
                 )
             }
             Self::ReservedName { principal } => Explanation::new(
                 "E-NAME-RESERVED",
                 tr!("identity-reserved-name", principal),
-                "node-NUMBER is the name of a node",
+                "names of the form node-NUMBER are reserved for nodes",
                 "choose another name",
             ),
             Self::BadValidity => Explanation::new(
                 "E-VALIDITY",
-                "no certificate is issued",
-                "its validity would end before it begins, or after the year 9999",
-                "correct the clock or the number of days",
+                "cannot issue the certificate",
+                "its validity period would end before it starts, or after the year 9999",
+                "correct the system clock or the number of days",
             ),
             Self::BadRequest { what } => Explanation::new(
                 "E-SIGNING-REQUEST",
-                "a request for a certificate is refused",
+                "the certificate signing request was rejected",
                 *what,
-                "ask again with the program of the cluster's version",
+                "retry with the same version of Quorumcall that the cluster runs",
             ),
             Self::Crypto { reason } => Explanation::new(
                 "E-CRYPTO",
-                "keys or certificates cannot be used",
+                "a key or certificate operation failed",
                 reason.clone(),
-                "try again; if it stays so, report it with this text",
+                "try again; if the error persists, report it and include this message",
             ),
             Self::NoCertificate => Explanation::new(
                 "E-PEER-NAMELESS",
-                "the other end of a connection is refused",
-                "it showed no certificate",
-                "give it an identity of this cluster",
+                "the TLS peer was rejected",
+                "the peer presented no certificate",
+                "configure the peer with an identity issued by this cluster",
             ),
         }
     }

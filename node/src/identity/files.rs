@@ -196,22 +196,22 @@ impl Identity {
         ) = (parts.next(), parts.next(), parts.next(), parts.next())
         else {
             return Err(malformed(
-                "it must have its certificate, the authority's certificate and the private key, \
-                 in this order, and nothing else",
+                "the file must contain only the certificate, the CA certificate and the private \
+                 key, in that order",
             ));
         };
         let (certificate, authority) =
             (CertificateDer::from(certificate), CertificateDer::from(authority));
         let (cluster, principal) = names::named_in(&certificate)
-            .map_err(|_| malformed("its certificate cannot be read, or names nobody"))?;
+            .map_err(|_| malformed("the certificate is unreadable or has no subject name"))?;
         let key = PrivatePkcs8KeyDer::from(key);
-        let unknown = || malformed("its key is of no known kind");
+        let unknown = || malformed("the key type is not supported");
         let pair = KeyPair::try_from(&key).map_err(|_| unknown())?;
         let kind = KeyKind::of(&pair).ok_or_else(unknown)?;
         let holder =
             EndEntityCert::try_from(&certificate).map_err(|_| IdentityError::BadCertificate)?;
         if holder.subject_public_key_info().as_ref() != pair.subject_public_key_info() {
-            return Err(malformed("its key does not belong to its certificate"));
+            return Err(malformed("the private key does not match the certificate"));
         }
         Ok(Self::from_parts(cluster, principal, certificate, authority, key, kind))
     }
@@ -230,14 +230,17 @@ pub(super) fn parse_pem(
 ) -> Result<Vec<(&'static str, Vec<u8>)>, IdentityError> {
     // Discard the parser's errors, which may quote secret content.
     let malformed = |what| IdentityError::Malformed { path: path.to_owned(), what };
-    let text = proto::text_file::decode(text.to_vec()).map_err(|_| malformed("it is no PEM"))?;
-    let parts = pem::parse_many(text).map_err(|_| malformed("it is no PEM"))?;
+    let text = proto::text_file::decode(text.to_vec())
+        .map_err(|_| malformed("the file is not valid PEM"))?;
+    let parts = pem::parse_many(text).map_err(|_| malformed("the file is not valid PEM"))?;
     parts
         .into_iter()
         .map(|part| match part.tag() {
             CERTIFICATE => Ok((CERTIFICATE, part.into_contents())),
             PRIVATE_KEY => Ok((PRIVATE_KEY, part.into_contents())),
-            _ => Err(malformed("it has parts that are neither certificates nor private keys")),
+            _ => Err(malformed(
+                "the file contains PEM sections other than certificates and private keys",
+            )),
         })
         .collect()
 }
@@ -260,7 +263,10 @@ pub fn read_private(path: &Path) -> Result<Vec<u8>, IdentityError> {
     let mut bytes = Vec::new();
     file.take(FILE_BYTES_MAX + 1).read_to_end(&mut bytes).map_err(failed)?;
     if bytes.len() as u64 > FILE_BYTES_MAX {
-        return Err(IdentityError::Malformed { path: path.to_owned(), what: "it is too large" });
+        return Err(IdentityError::Malformed {
+            path: path.to_owned(),
+            what: "it exceeds the size limit",
+        });
     }
     Ok(bytes)
 }

@@ -77,7 +77,7 @@ impl HandshakeError {
                 Self::NameMismatch {
                     dialled: expected.to_str().into_owned(),
                     shown: if presented.is_empty() {
-                        "no server".to_owned()
+                        "a host with no server name".to_owned()
                     } else {
                         presented.join(", ")
                     },
@@ -106,20 +106,22 @@ impl HandshakeError {
     fn classify_alert(alert: AlertDescription) -> Self {
         let reason = match alert {
             AlertDescription::UnknownCA | AlertDescription::DecryptError => {
-                "it takes this certificate for one of another cluster"
+                "the peer does not recognise this certificate as belonging to its cluster"
             }
-            AlertDescription::CertificateExpired => "by its clock this certificate has expired",
-            AlertDescription::CertificateRequired => "it got no certificate",
+            AlertDescription::CertificateExpired => {
+                "this certificate has expired according to the peer's clock"
+            }
+            AlertDescription::CertificateRequired => "the peer received no certificate",
             AlertDescription::BadCertificate
             | AlertDescription::CertificateUnknown
             | AlertDescription::UnsupportedCertificate
             | AlertDescription::CertificateRevoked
-            | AlertDescription::AccessDenied => "it does not take this certificate",
+            | AlertDescription::AccessDenied => "the peer does not accept this certificate",
             AlertDescription::ProtocolVersion | AlertDescription::HandshakeFailure => {
-                "it does not speak TLS 1.3"
+                "the peer does not support TLS 1.3"
             }
-            AlertDescription::NoApplicationProtocol => "it does not speak HTTP/2",
-            other => return Self::Broken { reason: format!("the other end said {other:?}") },
+            AlertDescription::NoApplicationProtocol => "the peer does not support HTTP/2",
+            other => return Self::Broken { reason: format!("the peer sent TLS alert {other:?}") },
         };
         Self::Refused { reason }
     }
@@ -127,58 +129,59 @@ impl HandshakeError {
 
 impl Explain for HandshakeError {
     fn explain(&self) -> Explanation {
-        let what = "the other end of a connection is refused";
+        let what = "the TLS peer was rejected";
         match self {
             Self::Nameless => Explanation::new(
                 "E-PEER-NAMELESS",
                 what,
-                "it showed no certificate",
-                "give it an identity of this cluster",
+                "the peer presented no certificate",
+                "configure the peer with an identity issued by this cluster",
             ),
             Self::OtherAuthority => Explanation::new(
                 "E-PEER-FOREIGN",
                 what,
-                "its certificate is not of this cluster's authority",
-                "check its address, and give it an identity of this cluster",
+                "the peer's certificate was not issued by this cluster's CA",
+                "check the peer's address, and configure it with an identity issued by this \
+                 cluster",
             ),
             Self::OtherCluster { theirs } => Explanation::new(
                 "E-PEER-CLUSTER",
                 what,
-                format!("it is of cluster {theirs}"),
-                "check its address",
+                format!("the peer belongs to cluster {theirs}"),
+                "check the peer's address",
             ),
             Self::NameMismatch { dialled, shown } => Explanation::new(
                 "E-PEER-OTHER",
                 what,
-                format!("{dialled} was dialled and {shown} answered"),
-                "check the addresses of the members; look for mixed-up folders",
+                format!("expected {dialled}, but connected to {shown}"),
+                "check the members' addresses, and whether node directories were mixed up",
             ),
             Self::OutOfDate { limit, now, over } => Explanation::new(
                 "E-PEER-DATE",
                 what,
                 format!(
-                    "its certificate is valid {} {limit}, and the clock here says {now}",
+                    "the peer's certificate is valid {} {limit}, and the local time is {now}",
                     if *over { "until" } else { "from" }
                 ),
-                "correct the clock that is wrong, else issue it a new identity",
+                "correct whichever clock is wrong; otherwise issue the peer a new identity",
             ),
             Self::ProtocolMismatch => Explanation::new(
                 "E-PEER-PROTOCOL",
                 what,
-                "it does not speak TLS 1.3",
-                "check what connects to this address; clients must speak TLS 1.3",
+                "the peer does not support TLS 1.3",
+                "check what is connecting to this address; clients must support TLS 1.3",
             ),
             Self::Refused { reason } => Explanation::new(
                 "E-PEER-REFUSES",
-                "the other end refuses the connection",
+                "the peer rejected the connection",
                 *reason,
-                "look at the log of the other end, and check clocks, addresses and identities",
+                "check the peer's log, and verify clocks, addresses and identities",
             ),
             Self::Broken { reason } => Explanation::new(
                 "E-PEER-BROKEN",
-                "a connection broke in its handshake",
+                "the connection failed during the TLS handshake",
                 reason.clone(),
-                "look at the log of the other end and at the network between them",
+                "check the peer's log and the network path to it",
             ),
         }
     }

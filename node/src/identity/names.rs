@@ -50,7 +50,7 @@ impl fmt::Debug for ClusterId {
 
 /// The text is not 32 lower-case hex digits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("expected 32 hex digits in lower case")]
+#[error("expected 32 lower-case hexadecimal digits")]
 pub struct ParseHexError;
 
 /// Parses exactly 32 lower-case hex digits. The form is canonical, so ids can be compared as
@@ -98,7 +98,9 @@ pub(super) fn shared_dns_name(cluster: ClusterId) -> String {
 /// separate port would need a second address in every token and firewall, and without a dedicated
 /// name, unauthenticated clients could speak HTTP/2 to every node.
 pub fn join_name(cluster: ClusterId) -> ServerName<'static> {
-    ServerName::DnsName(DnsName::try_from(join_dns_name(cluster)).expect("a DNS name"))
+    ServerName::DnsName(
+        DnsName::try_from(join_dns_name(cluster)).expect("the name must be a valid DNS name"),
+    )
 }
 
 fn join_dns_name(cluster: ClusterId) -> String {
@@ -144,7 +146,8 @@ impl Signed {
 pub fn node_name(cluster: ClusterId, node: NodeId) -> ServerName<'static> {
     // Always valid: labels hold only letters, digits and inner hyphens, and have at most 32
     // characters.
-    let name = DnsName::try_from(node_dns_name(cluster, node)).expect("a DNS name");
+    let name =
+        DnsName::try_from(node_dns_name(cluster, node)).expect("the name must be a valid DNS name");
     ServerName::DnsName(name)
 }
 

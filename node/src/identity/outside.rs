@@ -32,14 +32,16 @@ pub fn external_tls_config(clock: Arc<dyn WallClock>) -> Result<Arc<ClientConfig
     let named = env::var_os(CA_BUNDLE_ENV).map(PathBuf::from);
     let file =
         named.or_else(|| CA_BUNDLE_PATHS.iter().map(PathBuf::from).find(|file| file.is_file()));
-    let file = file.ok_or("this machine trusts no authority: install ca-certificates")?;
+    let file = file.ok_or(
+        "no trusted root certificates were found on this machine: install ca-certificates",
+    )?;
     let wrong = |why: &dyn std::fmt::Display| format!("{}: {why}", file.display());
     let all = CertificateDer::pem_file_iter(&file).and_then(Iterator::collect::<Result<Vec<_>, _>>);
     let mut roots = RootCertStore::empty();
     // Some system bundles contain unparsable certificates; skip them.
     let (usable, _) = roots.add_parsable_certificates(all.map_err(|error| wrong(&error))?);
     if usable == 0 {
-        return Err(wrong(&"it has no certificate of an authority"));
+        return Err(wrong(&"the file contains no CA certificate"));
     }
     trusting(roots, clock).map_err(|error| error.to_string())
 }

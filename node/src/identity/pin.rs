@@ -15,7 +15,7 @@ use super::request::sha256;
 
 /// The peer presented another cluster's CA.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("the authority is of cluster {0}")]
+#[error("the CA belongs to cluster {0}")]
 pub(super) struct ForeignCa(pub ClusterId);
 
 /// Accepts any node of a cluster that presents a CA certificate with the pinned SHA-256 hash.

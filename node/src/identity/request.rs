@@ -120,14 +120,15 @@ impl SigningRequest {
     pub fn parse(der: &[u8]) -> Result<Self, IdentityError> {
         let refused = |what| IdentityError::BadRequest { what };
         if der.len() > REQUEST_BYTES_MAX {
-            return Err(refused("it is too large"));
+            return Err(refused("it exceeds the size limit"));
         }
         let request =
             CertificateSigningRequestParams::from_der(&CertificateSigningRequestDer::from(der));
-        let request = request
-            .map_err(|_| refused("it cannot be read, or is not signed with the key it is for"))?;
+        let request = request.map_err(|_| {
+            refused("the request cannot be parsed, or is not signed with its own key")
+        })?;
         let kind = KeyKind::of(&request.public_key)
-            .ok_or_else(|| refused("its key is neither P-256 nor Ed25519"))?;
+            .ok_or_else(|| refused("the key is neither P-256 nor Ed25519"))?;
         Ok(Self { key: request.public_key, kind })
     }
 

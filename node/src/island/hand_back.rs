@@ -144,7 +144,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
         self.stop(kept).await;
         self.kept().retain(|known| known.epoch != kept.epoch);
         let epoch = format!("{:016x}", kept.epoch);
-        tracing::info!(epoch, "the cluster has all that this city did by itself");
+        tracing::info!(epoch, "island merge complete");
         self.delete(kept.epoch).await;
     }
 
@@ -152,7 +152,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
     pub(super) async fn delete(&self, epoch: u64) {
         if let Err(error) = self.shared.land.clone().delete(epoch).await {
             let epoch = format!("{epoch:016x}");
-            tracing::warn!(epoch, %error, "the folder of this island stays until the next start");
+            tracing::warn!(epoch, %error, "failed to remove the island directory; it is kept until the next start");
         }
     }
 }
@@ -170,7 +170,7 @@ async fn submit_part<RT: AsyncRuntime>(
     match node.call(&Submission::new(by, part.into())).await {
         Answer::Committed { index, .. } => Ok(index),
         Answer::Refused { code, message, .. } if code != "part-missing" => {
-            tracing::error!(code, message, "the cluster does not take back what an island has");
+            tracing::error!(code, message, "the cluster rejected the island merge");
             Err(REJECTED_RETRY_DELAY)
         }
         // The replicated state says which part to resume from.
@@ -231,7 +231,7 @@ fn for_each_record(
         match records.records(segment.from..=segment.to) {
             Ok(found) => found.iter().try_for_each(&mut each)?,
             // Skip the segment rather than block the remaining records forever.
-            Err(error) => tracing::error!(%error, "records of an island are lost"),
+            Err(error) => tracing::error!(%error, "island records were lost"),
         }
     }
     recent.iter().try_for_each(|logged| each(logged))

@@ -77,7 +77,7 @@ impl NewIsland {
             let view = base.view();
             (view.centre().clone(), view.applied())
         };
-        let at = at.ok_or("this node has nothing of the cluster yet")?;
+        let at = at.ok_or("this node has no cluster state yet")?;
         let mut copy = centre.clone();
         copy.begin(at.index + 1, stamp);
         let tried = copy.execute(isolated.clone(), &mut Vec::new());

@@ -73,7 +73,7 @@ pub enum IslandError {
     #[error("{0}")]
     Unavailable(String),
     /// There is no such island.
-    #[error("this node knows no such island")]
+    #[error("this node has no such island")]
     Unknown,
 }
 
@@ -247,7 +247,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
     async fn go_on(&self, node: &Node<RT>) {
         let _turn = self.shared.turn.lock().await;
         let epochs = self.shared.land.clone().epochs().await.unwrap_or_else(|error| {
-            tracing::error!(%error, "it cannot be told which islands are here");
+            tracing::error!(%error, "failed to list the islands on disk");
             Vec::new()
         });
         let mut found = Vec::new();
@@ -257,7 +257,8 @@ impl<RT: AsyncRuntime> Islands<RT> {
                 Err(error) => tracing::error!(
                     epoch = format!("{epoch:016x}"),
                     %error,
-                    "this island does not go on, and is not handed back: keep a copy of its folder, and report it"
+                    "cannot resume or merge this island: keep a copy of its directory and report \
+                     the problem"
                 ),
             }
         }
@@ -277,7 +278,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
                 && let Some(end) = end_command(&kept.node)
             {
                 let (epoch, answer) = (format!("{:016x}", kept.epoch), kept.node.call(&end).await);
-                tracing::warn!(epoch, ?answer, "this island only hands back what it has");
+                tracing::warn!(epoch, ?answer, "island resumed for merging only");
             }
             if kept.over().is_some() {
                 self.stop(kept).await;
@@ -311,9 +312,10 @@ impl<RT: AsyncRuntime> Islands<RT> {
             (own.map(|own| own.island.epoch), own.and_then(|own| own.over))
         };
         let why = if !leads || known != Some(epoch) {
-            "its node does not lead, or its log is not that of an island"
+            "the island's node is not the leader, or its log is not an island log"
         } else if over.is_some_and(|over| is_past_merge_retention(over, node.wall_ms())) {
-            "it ended more than a year ago: the cluster may have had all of it, and not know that any more"
+            "the island ended more than a year ago: the cluster may already have merged it and \
+             no longer have a record of that"
         } else {
             self.supervise(node, &kept);
             return Ok(kept);
@@ -328,8 +330,8 @@ impl<RT: AsyncRuntime> Islands<RT> {
         drop(RT::spawn(async move {
             let why = kept.node.failed().await;
             if !kept.is_stopping.load(Ordering::Acquire) {
-                tracing::error!(why, "the island cannot go on");
-                state.halt(Halt::TaskEnded { task: "the island of this city" });
+                tracing::error!(why, "the island node failed");
+                state.halt(Halt::TaskEnded { task: "the island node" });
             }
         }));
     }
@@ -383,7 +385,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
         // Spawn a task so that cancellation cannot leave a half-created island.
         let begun =
             RT::spawn(async move { islands.begin_now(&node, &asker, epoch, isolated).await });
-        begun.await.unwrap_or_else(|_| Err(unavailable("this node is ending")))
+        begun.await.unwrap_or_else(|_| Err(unavailable("this node is stopping")))
     }
 
     async fn begin_now(
@@ -395,13 +397,13 @@ impl<RT: AsyncRuntime> Islands<RT> {
     ) -> Result<u64, IslandError> {
         let _turn = self.shared.turn.lock().await;
         if node.shutdown().has_come() {
-            return Err(unavailable("this node is ending"));
+            return Err(unavailable("this node is stopping"));
         }
         let last = self.kept().last().cloned();
         if let Some(serves) = last.as_ref().filter(|last| last.over().is_none()) {
             if serves.is_passed_over(node) {
                 self.shared.due.notify_one();
-                return Err(unavailable("an island that is out of date ends first"));
+                return Err(unavailable("an outdated island must end first"));
             }
             return Ok(serves.epoch);
         }
@@ -431,14 +433,14 @@ impl<RT: AsyncRuntime> Islands<RT> {
             opened
         };
         let kept = opened.await.map_err(|error| {
-            tracing::error!(%error, "no island could begin");
-            unavailable(&format!("no island could begin: {error}"))
+            tracing::error!(%error, "failed to enter island mode");
+            unavailable(&format!("failed to enter island mode: {error}"))
         })?;
         let took_ms = RT::Instant::now().saturating_duration_since(began).as_millis() as u64;
         tracing::warn!(
             epoch = format!("{epoch:016x}"),
             took_ms,
-            "this city is cut off from the majority, and serves its own callers from now on"
+            "site is partitioned from the quorum; entered island mode to serve local callers"
         );
         self.kept().push(kept);
         Ok(epoch)
@@ -463,7 +465,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
         let (islands, node) = (self.clone(), node.clone());
         // Spawn a task so that the operation survives cancellation.
         let ended = RT::spawn(async move { islands.end_now(&node, epoch, end).await });
-        ended.await.unwrap_or_else(|_| Err(unavailable("this node is ending")))
+        ended.await.unwrap_or_else(|_| Err(unavailable("this node is stopping")))
     }
 
     async fn end_now(
@@ -488,7 +490,7 @@ impl<RT: AsyncRuntime> Islands<RT> {
                 }
             }
             let epoch = format!("{epoch:016x}");
-            tracing::warn!(epoch, "this city serves nobody by itself any more");
+            tracing::warn!(epoch, "left island mode");
         }
         // Also do this on a retry, in case the earlier attempt got no answer.
         self.shared.due.notify_one();
@@ -508,21 +510,23 @@ impl<RT: AsyncRuntime> Islands<RT> {
             && let Some(end) = end_command(&kept.node)
             && let Err(error) = self.end(node, kept.epoch, end).await
         {
-            tracing::warn!(%error, "this city should not serve itself any more, and still does");
+            tracing::warn!(%error, "failed to leave island mode");
         }
     }
 
     /// Checks with the quorum that the site is back in service.
     async fn check_site_restored(&self, node: &Node<RT>) -> Result<(), IslandError> {
         let refused = |why: &str| Err(IslandError::Refused(why.to_owned()));
-        let Some(site) = site_of(node) else { return refused("this node is in no city yet") };
+        let Some(site) = site_of(node) else {
+            return refused("this node does not belong to a site yet");
+        };
         let is_active = match RT::timeout(MAJORITY_WITHIN, node.catch_up()).await {
             Ok(Ok(view)) => view.centre().site(&site).is_some_and(is_back),
-            _ => return refused("this node hears no majority: the island goes on"),
+            _ => return refused("this node cannot reach a quorum: island mode continues"),
         };
         match is_active {
             true => Ok(()),
-            false => refused("the city is not in service yet: the island goes on"),
+            false => refused("the site is not back in service yet: island mode continues"),
         }
     }
 
@@ -543,7 +547,8 @@ impl<RT: AsyncRuntime> Islands<RT> {
             }
         };
         let in_time = RT::timeout(MERGE_TIMEOUT, given_back).await;
-        in_time.map_err(|_| unavailable("the cluster does not have all of the island yet"))
+        in_time
+            .map_err(|_| unavailable("the island has not been fully merged into the cluster yet"))
     }
 
     /// Stops an island's node. Its state and records remain readable.

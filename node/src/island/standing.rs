@@ -79,10 +79,13 @@ impl Standing<'_> {
         }
         let site = centre.members().find(|(known, _)| known.id == *node).map(|(_, site)| site);
         let Some(site) = site.and_then(|site| centre.site(site)) else {
-            return refused("this node is in no city yet");
+            return refused("this node does not belong to a site yet");
         };
         if site.options.island.is_none() {
-            return Some(format!("{} would serve nobody: `island` is not set for it", site.id()));
+            return Some(format!(
+                "{} cannot enter island mode: `island` is not set for this site",
+                site.id()
+            ));
         }
         match centre.node(*node) {
             Some(own) if own.leaving => return refused("this node is being retired"),
@@ -90,17 +93,17 @@ impl Standing<'_> {
             _ => {}
         }
         if matches!(site.state, SiteState::Draining | SiteState::Drained) {
-            return refused("this city is drained, or will be soon");
+            return refused("this site is drained or draining");
         }
         if heard.is_some_and(|heard| heard <= QUORUM_LOSS_TIMEOUT) {
-            return refused("this node hears a majority");
+            return refused("this node can still reach a quorum");
         }
         let is_behind = match behind {
             Some(behind) => *behind > STALENESS_MAX,
             None => wall_ms.saturating_sub(centre.now().0) > STARTUP_STALENESS_MAX_MS,
         };
         if is_behind && !self.by_person {
-            return refused("this node does not know what the cluster did last");
+            return refused("this node's copy of the cluster state is out of date");
         }
         if let Some(person) = ended_by.as_ref().filter(|_| !self.by_person) {
             let why = "has ended the last island, and no majority was heard since";
@@ -111,7 +114,7 @@ impl Standing<'_> {
             !self.goes_on && !island.is_out_of_date(self.asker, centre.given_back())
         };
         let (other, _) = self.neighbours.iter().find(|(_, island)| will_do(island))?;
-        Some(format!("node {other} has an island already"))
+        Some(format!("node {other} is already running in island mode"))
     }
 }
 

@@ -52,7 +52,7 @@ impl<RT: AsyncRuntime> CaKeyReplicator<RT> {
                 Ok(true) => POLL_INTERVAL,
                 Ok(false) => (2 * pause).min(RETRY_INTERVAL_MAX),
                 Err(error) => {
-                    tracing::error!(%error, "the key of the authority cannot be kept as it should");
+                    tracing::error!(%error, "failed to reconcile this node's copy of the CA key");
                     RETRY_INTERVAL_MAX
                 }
             };
@@ -100,8 +100,7 @@ impl<RT: AsyncRuntime> CaKeyReplicator<RT> {
         if !voters.iter().any(keeps) {
             if !std::mem::replace(waits, true) {
                 tracing::warn!(
-                    "this node does not vote any more, and no voter has the authority's key yet: it \
-                     stays here until one has"
+                    "this node is no longer a voter, but keeps the CA key until a voter has a copy"
                 );
             }
             return Ok(true);
@@ -109,7 +108,7 @@ impl<RT: AsyncRuntime> CaKeyReplicator<RT> {
         // This also deletes an unreadable key.
         self.with_secret_store(|keeper| keeper.forget_authority()).await?;
         self.key_kept.set_present(false);
-        tracing::warn!("this node does not vote any more: the authority's key was removed from it");
+        tracing::warn!("removed the CA key: this node is no longer a voter");
         Ok(true)
     }
 
@@ -125,15 +124,15 @@ impl<RT: AsyncRuntime> CaKeyReplicator<RT> {
             if pem.is_empty() {
                 continue;
             }
-            let given = Authority::from_pem(Path::new("a peer's answer"), &pem)?;
+            let given = Authority::from_pem(Path::new("a peer's response"), &pem)?;
             // Verify the key even though the peer is a cluster member.
             if given.certificate() != self.credentials.held().identity.authority() {
-                tracing::error!(node, "this peer keeps the key of another authority");
+                tracing::error!(node, "peer holds the key of a different CA");
                 continue;
             }
             self.with_secret_store(move |keeper| keeper.keep_authority(&given)).await?;
             self.key_kept.set_present(true);
-            tracing::info!(from = node, "this voter keeps the authority's key now");
+            tracing::info!(from = node, "received the CA key from a peer");
             return Ok(true);
         }
         Ok(false)

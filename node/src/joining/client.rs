@@ -91,7 +91,7 @@ pub async fn ask<RT: AsyncRuntime>(
             let mut node = JoiningClient::with_origin(channel(&next), origin);
             let answer = RT::timeout(REQUEST_TIMEOUT, node.join(request.clone())).await;
             let words = match answer {
-                Err(_) => "no answer in time".to_owned(),
+                Err(_) => "no response before the timeout".to_owned(),
                 Ok(Err(status)) => match stranger(&status, &next) {
                     Some(stranger) => {
                         let words = stranger.to_string();
@@ -118,7 +118,7 @@ pub async fn ask<RT: AsyncRuntime>(
                         }
                         why
                     }
-                    None => "its answer is empty".to_owned(),
+                    None => "the response is empty".to_owned(),
                 },
             };
             said.retain(|(who, _)| *who != next);
@@ -160,31 +160,33 @@ fn stranger(status: &Status, address: &str) -> Option<JoinError> {
 fn parse_joined(joined: api::Joined) -> Result<Joined, JoinError> {
     let odd = |what| JoinError::Answer { what };
     let api::Joined { node, site, role: _, certificate, authority, timing, members } = joined;
-    let timing = timing.ok_or_else(|| odd("it names no times for Raft"))?;
+    let timing = timing.ok_or_else(|| odd("the response contains no Raft timing settings"))?;
     let timing = Timing {
         rtt_ms: timing.rtt_ms,
         heartbeat_ms: timing.heartbeat_ms,
         election_ms: (timing.election_min_ms, timing.election_max_ms),
     };
     if members.is_empty() || members.len() > MEMBERS_MAX {
-        return Err(odd("it names no members, or too many"));
+        return Err(odd("the response lists no members, or too many"));
     }
     let members = members.into_iter().map(|member| {
         let incarnation = fixed(&member.incarnation).map(u128::from_be_bytes);
-        let incarnation = incarnation.ok_or_else(|| odd("a member's disk is not named"))?;
+        let incarnation = incarnation.ok_or_else(|| odd("a member has no disk id"))?;
         let is_usual = is_address(&member.address, false) && SiteId::new(&member.site).is_ok();
         if !is_usual {
-            return Err(odd("a member has no proper address or site"));
+            return Err(odd("a member has an invalid address or site"));
         }
         let (address, site) = (member.address, member.site);
         Ok((member.node as Number, Member { address, site, incarnation }))
     });
     Ok(Joined {
         node: NodeId(node),
-        site: SiteId::new(&site).map_err(|_| odd("its site has no proper name"))?,
+        site: SiteId::new(&site).map_err(|_| odd("the response has an invalid site name"))?,
         certificate: CertificateDer::from(certificate.to_vec()),
         authority: CertificateDer::from(authority.to_vec()),
-        timing: timing.check().map_err(|_| odd("no leader could be with the times it names"))?,
+        timing: timing
+            .check()
+            .map_err(|_| odd("the timing settings in the response could not sustain a leader"))?,
         members: members.collect::<Result<_, _>>()?,
     })
 }

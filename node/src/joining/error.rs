@@ -63,27 +63,27 @@ pub enum JoinError {
 
 impl Explain for JoinError {
     fn explain(&self) -> Explanation {
-        let what = "this node does not join";
+        let what = "cannot join the cluster";
         match self {
             Self::Token { what: why } => Explanation::new(
                 "E-TOKEN-MALFORMED",
                 what,
                 *why,
-                "copy the whole line that `quorumcall cluster join-token` printed",
+                "copy the entire line printed by `quorumcall cluster join-token`",
             ),
             Self::OtherCluster { address, theirs } => Explanation::new(
                 "E-JOIN-OTHER-CLUSTER",
                 what,
                 tr!("join-wrong-cluster-cause", address, theirs),
-                "use a token of the cluster that is meant; if it is this one, its address has been \
-                 given to another",
+                "use a token from the intended cluster; if the token is correct, the address now \
+                 belongs to another cluster",
             ),
             Self::OtherAuthority { address } => Explanation::new(
                 "E-JOIN-AUTHORITY",
                 what,
                 tr!("join-other-ca-cause", address),
-                "do not join: somebody stands between, or the cluster got a new authority after \
-                 the token was made; find out which, then make a new token",
+                "do not join: either the connection is being intercepted, or the cluster's CA \
+                 changed after the token was created; find out which, then create a new token",
             ),
             Self::Refused { code, message } => Explanation::new(
                 "E-JOIN-REFUSED",
@@ -95,8 +95,8 @@ impl Explain for JoinError {
                          cluster join-token --replaces NODE`; otherwise choose another address"
                     }
                     _ => {
-                        "do what docs/errors.md says of that code; a token is good once and for a \
-                         time: `quorumcall cluster join-token` makes a new one"
+                        "look up the code in docs/errors.md; tokens are single-use and expire, \
+                         so you may need a new one from `quorumcall cluster join-token`"
                     }
                 },
             ),
@@ -104,21 +104,22 @@ impl Explain for JoinError {
                 "E-JOIN-NO-ANSWER",
                 what,
                 tr!("join-timed-out-cause", why = received(&said.join("; "))),
-                "check that this machine can reach one of these addresses and that the cluster has \
-                 a leader, then run the same command again: it goes on where it was",
+                "check that this machine can reach one of these addresses and that the cluster \
+                 has a leader, then run the same command again to resume",
             ),
             Self::Unreachable { address, said } => Explanation::new(
                 "E-JOIN-UNREACHABLE",
                 what,
                 tr!("join-unreachable-cause", address, why = received(&said.join("; "))),
-                "say where they can with --address, and open that port in every firewall and NAT on \
-                 the way; the token stays good",
+                "specify a reachable address with --address, and open its port in every firewall \
+                 and NAT on the path; the token is still valid",
             ),
             Self::Answer { what: why } => Explanation::new(
                 "E-JOIN-ANSWER",
                 what,
                 *why,
-                "join with the program of the cluster's version; if it is, report this",
+                "use the same version of Quorumcall that the cluster runs; if you already do, \
+                 report the problem",
             ),
             Self::Folder { path, what: why, remedy } => Explanation::new(
                 "E-JOIN-FOLDER",
@@ -130,8 +131,8 @@ impl Explain for JoinError {
                 "E-JOIN-FILE",
                 tr!("join-directory-unusable", file = path.display()),
                 error.to_string(),
-                "name a folder that this user may make or write to, with room on its disk; then run \
-                 the same command again",
+                "specify a directory that this user can create or write to, on a disk with free \
+                 space; then run the same command again",
             ),
             Self::Identity(error) => error.explain(),
             Self::Config(error) => error.explain(),

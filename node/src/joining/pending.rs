@@ -56,8 +56,9 @@ impl Written {
 fn damaged(folder: &Path) -> JoinError {
     JoinError::Folder {
         path: folder.to_owned(),
-        what: "its join.pending cannot be read",
-        remedy: "name another folder; if the token was used, remove the node it made first",
+        what: "its join.pending file cannot be read",
+        remedy: "specify another directory; if the token was already used, first remove the node \
+                 that it created",
     }
 }
 
@@ -96,16 +97,16 @@ impl Pending {
             // Other files mean that the cluster answered the earlier attempt.
             if has_others || lock.is_none() {
                 return Err(refused(
-                    "it belongs to an attempt with another token",
-                    "use that token: if the cluster says that it has expired, the folder is free for a \
-                     new one; or name another folder",
+                    "the directory belongs to a join attempt with a different token",
+                    "retry with that token (if it has expired, the directory is released for a \
+                     new one), or specify another directory",
                 ));
             }
         } else if has_others {
             return Err(refused(
-                "there is something in it that is not of a node that joins",
-                "name a folder that is empty or not there; a wiped disk joins anew, with a number \
-                 of its own",
+                "the directory contains files that do not belong to a joining node",
+                "specify a directory that is empty or does not exist; a node with a wiped disk \
+                 rejoins under a new id",
             ));
         }
         let pending = Self {
@@ -137,8 +138,9 @@ impl Pending {
         if written.address != address {
             return Err(JoinError::Folder {
                 path: folder.to_owned(),
-                what: "it belongs to an attempt under another address, which the cluster may know by now",
-                remedy: "give the same --listen and --address as then, or name another folder",
+                what: "the directory belongs to a join attempt with a different address, which \
+                       the cluster may already have registered",
+                remedy: "use the same --listen and --address as before, or specify another directory",
             });
         }
         let key = HEXLOWER.decode(written.key.as_bytes()).map_err(|_| damaged(folder))?;
@@ -206,7 +208,7 @@ impl Pending {
     ) -> Result<NodeConfig, JoinError> {
         let identity = self.key.identity(joined.certificate.clone(), joined.authority.clone())?;
         if identity.node() != Some(joined.node) {
-            return Err(JoinError::Answer { what: "the certificate is of another node" });
+            return Err(JoinError::Answer { what: "the certificate was issued to another node" });
         }
         let record = JoinedRecord {
             cluster: identity.cluster(),

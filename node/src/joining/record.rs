@@ -62,7 +62,11 @@ impl JoinedRecord {
         };
         // Serialisation cannot fail: the record has only strings, numbers and a trailing table.
         let text = toml::to_string(&record).expect("TOML");
-        format!("# Whom this node was told of when it joined. Its log knows more by now.\n{text}")
+        format!(
+            "# Cluster members at the time this node joined. The Raft log has the current \
+                 membership.\n\
+                 {text}"
+        )
     }
 
     pub fn load(path: &Path) -> Result<Self, ConfigError> {
@@ -71,7 +75,7 @@ impl JoinedRecord {
 
     /// Parses `joined.toml`. `path` is used in error messages.
     pub fn parse(text: &str, path: &Path) -> Result<Self, ConfigError> {
-        const REMEDY: &str = "restore the file as `quorumcall-node join` wrote it";
+        const REMEDY: &str = "restore the file as written by `quorumcall-node join`";
         let source = Source { text, path };
         let written: Written = source.read()?;
         let mut members = Vec::new();

@@ -49,13 +49,16 @@ const STARTUP_GRACE: Duration = Duration::from_secs(60);
 enum RenewalError {
     #[error(transparent)]
     Identity(#[from] IdentityError),
-    #[error("the clock of this node is {error_ms} ms from the median of the others'")]
+    #[error("this node's clock is {error_ms} ms off the median of its peers")]
     Clock { error_ms: i64 },
-    #[error("it is not known yet who votes")]
+    #[error("the voters are not known yet")]
     NoVoters,
-    #[error("its dates are no better: the clock of this node, or of who signed it, is wrong")]
+    #[error(
+        "the new certificate does not extend the validity: this node's clock or the signer's \
+             clock is wrong"
+    )]
     NotFresh,
-    #[error("no voter gave one: {said}")]
+    #[error("no voter issued a certificate: {said}")]
     NoIssuer { said: String },
 }
 
@@ -106,7 +109,7 @@ impl<RT: AsyncRuntime> Renewal<RT> {
                 Ok(term) => term,
                 Err(error) => {
                     // Unexpected: the node parsed this certificate at startup.
-                    tracing::error!(%error, "it cannot be told until when the certificate is valid");
+                    tracing::error!(%error, "failed to determine the certificate's expiry");
                     RT::sleep(RETRY_DELAY_MAX).await;
                     continue;
                 }
@@ -118,7 +121,7 @@ impl<RT: AsyncRuntime> Renewal<RT> {
             }
             match self.renew(kind).await {
                 Ok(ValidityPeriod { expires_s, .. }) => {
-                    tracing::info!(expires_s, key = %kind, "the certificate of this node was renewed");
+                    tracing::info!(expires_s, key = %kind, "node certificate renewed");
                     pause = RETRY_DELAY;
                 }
                 Err(error) => {
@@ -141,9 +144,9 @@ impl<RT: AsyncRuntime> Renewal<RT> {
         if (STARTUP_GRACE..2 * STARTUP_GRACE).contains(&pause) {
             tracing::warn!(
                 %error,
-                "this node has no certificate for clients that do not know Ed25519, and they cannot \
-                 connect; tried again. Where the authority's key is kept, `quorumcall node issue --node {} \
-                 --p256` makes one",
+                "this node has no P-256 certificate, so clients without Ed25519 support cannot \
+                 connect; will retry. To issue one manually, run `quorumcall node issue --node \
+                 {} --p256` where the CA key is stored",
                 self.node
             );
         }
@@ -164,17 +167,18 @@ impl<RT: AsyncRuntime> Renewal<RT> {
                 %error,
                 left_s,
                 key = %kind,
-                "the certificate of this node is not renewed, and ends soon: then {} to it",
+                "node certificate renewal failed; the certificate expires soon, after which {} \
+                 to this node",
                 match kind {
-                    KeyKind::Ed25519 => "nobody talks",
-                    KeyKind::P256 => "no client without Ed25519 talks",
+                    KeyKind::Ed25519 => "no peer or client can connect",
+                    KeyKind::P256 => "no client without Ed25519 support can connect",
                 }
             ),
             (_, false) => tracing::warn!(
                 %error,
                 left_s,
                 key = %kind,
-                "the certificate of this node is not renewed yet; tried again"
+                "node certificate renewal failed; will retry"
             ),
         }
     }
@@ -192,7 +196,7 @@ impl<RT: AsyncRuntime> Renewal<RT> {
         let keeper = self.keeper.clone();
         let authority = blocking::<RT, _>(move || keeper.authority()).await;
         let authority = authority.unwrap_or_else(|error| {
-            tracing::warn!(%error, "the key of the authority cannot be read; others are asked");
+            tracing::warn!(%error, "failed to read the CA key; trying other voters");
             None
         });
         let authority = authority.filter(|kept| kept.certificate() == held.identity.authority());
@@ -233,7 +237,7 @@ impl<RT: AsyncRuntime> Renewal<RT> {
             let asked = RenewRequest { signing_request: request.clone().into() };
             let answer = RT::timeout(REQUEST_TIMEOUT, peer.renew(asked)).await;
             let read = match answer {
-                Err(_) => Err("no answer in time".to_owned()),
+                Err(_) => Err("no response before the timeout".to_owned()),
                 Ok(Err(status)) => Err(status.message().to_owned()),
                 Ok(Ok(answer)) => {
                     let certificate = answer.into_inner().certificate.to_vec();

@@ -62,7 +62,7 @@ fn nowhere(why: &str) -> Outcome {
 }
 
 fn refused(joiner: &Joiner, rejection: &Rejection) -> Outcome {
-    tracing::info!(%rejection, address = %joiner.address.as_str(), "a node may not join");
+    tracing::info!(%rejection, address = %joiner.address.as_str(), "join request rejected");
     Outcome::Refused(refusal(rejection.code(), rejection.to_string()))
 }
 
@@ -107,8 +107,8 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
         let version = self.node.state().view().centre().version();
         if joiner.rules < version {
             let words = format!(
-                "the cluster goes by version {version} of the rules, and the node knows them up to \
-                 {}: install the cluster's program",
+                "the cluster is at feature level {version}, but the node supports up to level \
+                 {}: install the version that the cluster runs",
                 joiner.rules
             );
             return Outcome::Refused(refusal("join-too-old", words));
@@ -122,16 +122,16 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
         }
         let keeper = self.keeper.clone();
         let kept = RT::spawn_blocking(move || keeper.authority()).await;
-        let Ok(kept) = kept else { return self.elsewhere("this node ends") };
+        let Ok(kept) = kept else { return self.elsewhere("this node is shutting down") };
         let authority = match kept {
             Ok(Some(authority)) => authority,
             Ok(None) => {
-                let why = "this node does not have the key of the cluster's authority";
+                let why = "this node does not hold the cluster's CA key";
                 return self.elsewhere(why);
             }
             Err(error) => {
-                tracing::error!(%error, "the key of the authority cannot be read");
-                return self.elsewhere("the key of the authority cannot be read here");
+                tracing::error!(%error, "failed to read the CA key");
+                return self.elsewhere("this node cannot read the CA key");
             }
         };
         let command = SiteCommand::RedeemToken {
@@ -146,11 +146,11 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
                 // Wait for the entry, since the response is built from this replica.
                 let applied = self.node.state().wait_applied(index);
                 if !matches!(RT::timeout(COMMAND_DEADLINE, applied).await, Ok(Ok(()))) {
-                    return self.elsewhere("this node ends");
+                    return self.elsewhere("this node is shutting down");
                 }
                 self.issue_join_response(&authority, node, &joiner)
             }
-            Answer::Committed { .. } => self.elsewhere("the cluster's answer makes no sense"),
+            Answer::Committed { .. } => self.elsewhere("the cluster returned an unexpected reply"),
             Answer::Refused { code, message, .. } => Outcome::Refused(refusal(&code, message)),
             Answer::Unavailable { message, .. } | Answer::Unknown { message } => {
                 self.elsewhere(&message)
@@ -169,7 +169,9 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
             // before it expired.
             Err(Rejection::TokenUnknown | Rejection::TokenExpired { .. }) => {
                 if !self.looks.may() {
-                    return Err(nowhere("this token is not known here yet; ask again in a moment"));
+                    return Err(nowhere(
+                        "the token has not been replicated to this node yet; try again shortly",
+                    ));
                 }
             }
             Err(rejection) => return Err(refused(joiner, &rejection)),
@@ -183,7 +185,7 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
                 // Wait for the bootstrap to finish, so that a joiner cannot take an initial
                 // member's id.
                 match members.iter().any(|(node, _)| *node > centre.last_node()) {
-                    true => Err(nowhere("the cluster is being founded")),
+                    true => Err(nowhere("the cluster is still bootstrapping")),
                     false => Ok(()),
                 }
             }
@@ -206,14 +208,15 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
         let address = joiner.address.as_str();
         let own = self.node.directory().get(self.node.number());
         let why = match is_loopback(address) && own.is_some_and(|own| !is_loopback(&own.address)) {
-            true => "each machine means itself by this address".to_owned(),
+            true => "this address refers to the local machine and is unreachable from other hosts"
+                .to_owned(),
             false => match self.peers.reach(address).await {
                 Ok(()) => return Ok(()),
                 Err(error) => error.to_string(),
             },
         };
-        tracing::info!(address, why, "a node may not join, as it cannot be reached");
-        Err(format!("{address} cannot be reached: {why}"))
+        tracing::info!(address, why, "join request rejected: the node is unreachable");
+        Err(format!("cannot reach {address}: {why}"))
     }
 
     fn parse_request(&self, request: api::JoinRequest) -> Result<Joiner, api::JoinRefused> {
@@ -222,18 +225,18 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
             request;
         let own = self.node.directory().own().cluster;
         if fixed(&cluster).map(u128::from_be_bytes) != Some(own) {
-            let words = format!("the token is for another cluster than {}", ClusterId(own));
+            let words = format!("the token was not issued by cluster {}", ClusterId(own));
             return Err(refusal("join-other-cluster", words));
         }
         let odd = |words: &str| refusal("join-malformed", words);
-        let hash = hash.ok_or_else(|| odd("it is not signed with the key of a token"))?;
+        let hash = hash.ok_or_else(|| odd("the request is not signed with a token key"))?;
         let incarnation = fixed(&incarnation).map(u128::from_be_bytes);
-        let incarnation = incarnation.ok_or_else(|| odd("the disk is not named by 16 bytes"))?;
+        let incarnation = incarnation.ok_or_else(|| odd("the disk id must be 16 bytes long"))?;
         let request = SigningRequest::parse(&signing_request)
-            .map_err(|error| odd(&format!("its certificate: {error}")))?;
+            .map_err(|error| odd(&format!("invalid signing request: {error}")))?;
         let address = Some(address).filter(|address| is_address(address, false));
         let address = address.and_then(|address| Address::new(&address).ok());
-        let address = address.ok_or_else(|| odd("its address is not host:port"))?;
+        let address = address.ok_or_else(|| odd("the node's address is not in host:port form"))?;
         Ok(Joiner { hash, request, address, incarnation, rules })
     }
 
@@ -259,14 +262,14 @@ impl<RT: AsyncRuntime> JoiningService<RT> {
         let certificate = match authority.certify(node, &joiner.request, self.node.wall_ms()) {
             Ok(certificate) => certificate,
             Err(error) => {
-                tracing::error!(%error, "no certificate can be signed");
-                return self.elsewhere("no certificate can be signed here");
+                tracing::error!(%error, "certificate signing failed");
+                return self.elsewhere("certificate signing failed on this node");
             }
         };
         let view = self.node.state().view();
         let Some((known, site)) = view.centre().members().find(|(known, _)| known.id == node)
         else {
-            return self.elsewhere("the node was removed in the same moment");
+            return self.elsewhere("the node was removed while it was joining");
         };
         let Timing { rtt_ms, heartbeat_ms, election_ms: (shortest, longest) } = self.timing;
         let members = self.node.directory().all();

@@ -55,14 +55,17 @@ impl Token {
         // `--token "$(cat file)"` keeps a byte-order mark.
         let text = text.trim_start_matches('\u{feff}').trim();
         if text.len() > TEXT_BYTES_MAX {
-            return Err(refused("it is too long to be a token"));
+            return Err(refused("the token is too long"));
         }
         if text.starts_with(LEGACY_PREFIX) {
-            return Err(refused("an older program made it; make one with the cluster's version"));
+            return Err(refused(
+                "the token was created by an older release; create a new one with the version \
+                 that the cluster runs",
+            ));
         }
         let coded = text.strip_prefix(PREFIX);
-        let coded = coded.ok_or_else(|| refused("a token begins with `qcj2.`; this does not"))?;
-        let damaged = || refused("it is damaged: perhaps a part of it was left out");
+        let coded = coded.ok_or_else(|| refused("the token does not start with `qcj2.`"))?;
+        let damaged = || refused("the token is corrupt; it may have been copied incompletely");
         let bytes = BASE64URL_NOPAD.decode(coded.as_bytes()).map_err(|_| damaged())?;
         let at = bytes.len().checked_sub(CHECK_BYTES).ok_or_else(damaged)?;
         let (message, check) = bytes.split_at(at);
@@ -71,7 +74,7 @@ impl Token {
         }
         // The checksum matches, so any further error is not due to corruption.
         let meant = api::JoinToken::decode(message).map_err(|_| damaged())?;
-        let odd = || refused("it says what this program does not understand");
+        let odd = || refused("the token contains data that this version does not support");
         let role = stored::NodeRole::try_from(meant.role).unwrap_or_default();
         if role == stored::NodeRole::Unspecified
             || !(1..=ADDRESSES_MAX).contains(&meant.addresses.len())

@@ -75,10 +75,10 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                     let answer = self.write(command.clone()).await;
                     if !matches!(answer, Answer::Committed { .. }) {
                         // The next check retries the command.
-                        tracing::warn!(?command, ?answer, "this could not be written down");
+                        tracing::warn!(?command, ?answer, "failed to commit an alarm update");
                         break;
                     }
-                    tracing::info!(?command, "what is wrong has changed");
+                    tracing::info!(?command, "alarm updated");
                 }
             }
             before = Some(now);

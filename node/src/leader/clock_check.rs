@@ -49,10 +49,13 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             if fits != fit {
                 fit = fits;
                 match fit {
-                    true => tracing::info!("the clock is right again; this node may lead"),
+                    true => tracing::info!(
+                        "clock skew resolved; this node is eligible for leadership again"
+                    ),
                     false => tracing::error!(
                         error_ms,
-                        "the clock of this node is wrong: it does not lead. Check its time service"
+                        "clock skew detected; this node is not eligible for leadership. Check \
+                         its time synchronisation"
                     ),
                 }
             }
@@ -83,7 +86,11 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                 && !self.state.view().centre().is_replay()
             {
                 let answer = self.write(ClusterCommand::SetTime { to }).await;
-                tracing::warn!(to_ms = to.0, ?answer, "log time was far behind; it is set");
+                tracing::warn!(
+                    to_ms = to.0,
+                    ?answer,
+                    "log time was far behind the wall clock; advancing it"
+                );
             }
             let is_new = self.clock.is_new();
             RT::sleep(if is_new { INITIAL_PROBE_INTERVAL } else { PROBE_INTERVAL }).await;
@@ -97,13 +104,13 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         }
         if !self.neighbours.has_ca_key_holder() {
             return tracing::error!(
-                "this node was removed, and nobody has said that another one keeps the authority's \
-                 key: it is still here. Unless a voter has authority.pem, carry it to the folder of \
-                 one; then delete it here"
+                "this node was removed but still holds the CA key, because no other node has \
+                 confirmed a copy. Unless a voter has authority.pem, copy it to a voter's \
+                 directory; then delete it here"
             );
         }
         if let Err(error) = self.keeper.forget_authority() {
-            tracing::error!(%error, "the authority's key is still here: delete it");
+            tracing::error!(%error, "failed to remove the CA key from this node: delete it manually");
         }
     }
 
@@ -117,8 +124,8 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                 tracing::warn!(
                     node,
                     round_trip_ms = reading.round_trip.as_millis() as u64,
-                    "this peer is further away than the profile in node.toml is for: choose the \
-                     next slower one on every node"
+                    "latency to this peer is too high for the profile in node.toml: set the next \
+                     slower profile on every node"
                 );
             }
         }

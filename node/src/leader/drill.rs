@@ -167,7 +167,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                 (Phase::Failing | Phase::Recovering, false)
                     if self.is_leaderless_too_long(now).await =>
                 {
-                    tracing::error!(drill = %drill.id, "nobody leads: the city is called back");
+                    tracing::error!(drill = %drill.id, "no leader during the drill; recalling the site");
                     self.recall_site(&drill, &mut memory).await;
                 }
                 _ => {}
@@ -239,15 +239,15 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
     /// Aborts the drill if it must not continue.
     async fn enforce_stop_rules(&self, drill: &Drill, detector: &FailureDetector) {
         let Some(why) = self.abort_reason(drill, detector).await else { return };
-        tracing::warn!(drill = %drill.id, why, "the drill is aborted");
+        tracing::warn!(drill = %drill.id, why, "aborting the drill");
         // The reason consists of ids and numbers, so it should be a valid label. If not, abort
         // anyway.
-        let why = Label::new(&why).or_else(|_| Label::new("it must not go on"));
+        let why = Label::new(&why).or_else(|_| Label::new("it is unsafe to continue"));
         let Ok(why) = why else { return };
         let abort = DrillCommand::Abort { drill: drill.id, why };
         let answer = RT::timeout(WRITE_TIMEOUT, self.write(abort)).await;
         if !matches!(answer, Ok(Answer::Committed { .. })) {
-            tracing::warn!(drill = %drill.id, ?answer, "it could not be aborted; it is tried again");
+            tracing::warn!(drill = %drill.id, ?answer, "failed to abort the drill; will retry");
         }
     }
 
@@ -264,13 +264,13 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             metrics.membership_config.membership().voter_ids().find(silent)
         };
         if let Some(node) = silent_voter {
-            return Some(format!("the quorum is at risk: voter {node} does not answer"));
+            return Some(format!("quorum is at risk: voter {node} is unreachable"));
         }
         // An early return means that a node saw no leader and recalled the site.
         let is_early = drill.until.since(self.clock.reading()).0 > EARLY_MS;
         let is_back = |node: &acd::ids::NodeId| detector.answers(node.0);
         if is_early && drill.facts.lost.is_some() && drill.nodes.iter().any(is_back) {
-            return Some("the city came back before its time: somebody saw nobody lead".to_owned());
+            return Some("the site was recalled early because a node saw no leader".to_owned());
         }
         let (unwell, board) = {
             let view = self.state.view();
@@ -350,8 +350,10 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         let end = DrillCommand::End { drill: drill.id, logs };
         let answer = RT::timeout(WRITE_TIMEOUT, self.write(end)).await;
         match answer {
-            Ok(Answer::Committed { .. }) => tracing::info!(drill = %drill.id, "the drill is over"),
-            answer => tracing::warn!(drill = %drill.id, ?answer, "it is not closed yet"),
+            Ok(Answer::Committed { .. }) => tracing::info!(drill = %drill.id, "drill finished"),
+            answer => {
+                tracing::warn!(drill = %drill.id, ?answer, "failed to finalise the drill; will retry")
+            }
         }
     }
 
@@ -413,5 +415,5 @@ fn unhealthy_site_reason(centre: &Centre, drill: &Drill) -> Option<String> {
     sites.sort_by_key(|site| site.id());
     let unwell = sites.into_iter().find(|s| s.silent || s.state != SiteState::Active)?;
     let state = if unwell.silent { "silent" } else { unwell.state.word() };
-    Some(format!("another city is not in service: {} is {state}", unwell.id()))
+    Some(format!("another site is out of service: {} is {state}", unwell.id()))
 }

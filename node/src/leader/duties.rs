@@ -194,7 +194,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             let votes = std::iter::once(vote(self.node, own)).chain(others).flatten();
             let votes: Vec<_> = votes.take(acd::limits::CHECKPOINT_VOTES_MAX).collect();
             if votes.iter().any(|vote| own.is_some_and(|(_, hash)| vote.hash != hash)) {
-                tracing::error!(about, ?votes, "the states of replicas differ");
+                tracing::error!(about, ?votes, "replica states have diverged");
             }
             // A failure is harmless, as the next checkpoint covers the latest state.
             let _ = self.write(ClusterCommand::Checkpoint { about, votes }).await;

@@ -38,7 +38,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             if let Answer::Refused { code, message, .. } = answer
                 && refused.replace(code.clone()) != Some(code.clone())
             {
-                tracing::error!(code, message, "the founding was refused; it is tried again");
+                tracing::error!(code, message, "bootstrap command rejected; will retry");
             }
         }
     }

@@ -59,7 +59,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             }
             for (of, error) in news(&told, &failures) {
                 let of = of.map_or("reporting days", CalendarId::as_str);
-                tracing::warn!(error, of, "the timetable cannot be gone on with");
+                tracing::warn!(error, of, "failed to extend the timetable");
             }
             told = failures;
         }

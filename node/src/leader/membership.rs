@@ -120,12 +120,12 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             }
             memory.failed = match self.execute_step(&step, answers.leader, &membership).await {
                 Ok(()) => {
-                    tracing::info!(?step, "the membership has changed");
+                    tracing::info!(?step, "membership changed");
                     None
                 }
                 Err(why) => {
                     if is_first || !is_move {
-                        let words = "the membership could not be changed; tried again";
+                        let words = "membership change failed; will retry";
                         tracing::warn!(?step, why, "{words}");
                     }
                     Some((step, since(RT::Instant::now()) + pause, pause))
@@ -299,7 +299,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         match RT::timeout(STEP_TIMEOUT, there.members(MembersRequest {})).await {
             Ok(Ok(_)) => Ok(()),
             Ok(Err(status)) => Err(format!("{}: {}", member.address, status.message())),
-            Err(_) => Err(format!("{} does not answer", member.address)),
+            Err(_) => Err(format!("{} is unreachable", member.address)),
         }
     }
 
@@ -342,12 +342,14 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             }
             Step::TransferLeadership(heirs) => {
                 let moving = self.lead.moving.try_lock();
-                let _moving = moving.map_err(|_| "the lead moves already")?;
+                let _moving = moving.map_err(|_| "a leadership transfer is already in progress")?;
                 let best = self.lead.successor().filter(|node| heirs.contains(node));
-                let to = best.or(heirs.first().copied()).ok_or("no other voter could lead")?;
+                let to = best
+                    .or(heirs.first().copied())
+                    .ok_or("no other voter is eligible for leadership")?;
                 return match self.lead.hand_over(to, HAND_OVER).await {
                     true => Ok(()),
-                    false => Err(format!("node {to} did not take the lead in time")),
+                    false => Err(format!("timed out transferring leadership to node {to}")),
                 };
             }
         };
@@ -361,7 +363,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         match RT::timeout(STEP_TIMEOUT, changed).await {
             Ok(Ok(_)) => Ok(()),
             Ok(Err(error)) => Err(error.to_string()),
-            Err(_) => Err("it is not committed in time".to_owned()),
+            Err(_) => Err("timed out waiting for the commit".to_owned()),
         }
     }
 }

@@ -64,7 +64,11 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
         let Due { finding, silent } = due;
         let answer = self.write(finding.command()).await;
         if !matches!(answer, Answer::Committed { .. }) {
-            tracing::warn!(?finding, ?answer, "this could not be written down; it is looked again");
+            tracing::warn!(
+                ?finding,
+                ?answer,
+                "failed to commit a failure detector finding; will re-evaluate"
+            );
             return;
         }
         let silent_ms = silent.as_millis() as u64;
@@ -72,23 +76,24 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             Finding::Suspect(site) => tracing::warn!(
                 %site,
                 silent_ms,
-                "no node of this site answers: its agents get no new offers until one does"
+                "all nodes at the site are unreachable: offers to its agents are suspended until \
+                 a node responds"
             ),
             Finding::Lost(site) => tracing::warn!(
                 %site,
                 silent_ms,
-                "no node of this site answers: it is lost. Offers there are taken back, its agents \
-                 are unreachable until they log in elsewhere"
+                "site lost: all its nodes are unreachable. Its offers are withdrawn, and its \
+                 agents are unreachable until they log in at another site"
             ),
             Finding::NodeLost(node) => tracing::warn!(
                 node,
                 silent_ms,
-                "this node does not answer: its sessions and streams are lost"
+                "node unreachable: its sessions and streams are marked as lost"
             ),
-            Finding::Heard(site) => tracing::info!(%site, "this site answers again"),
+            Finding::Heard(site) => tracing::info!(%site, "site is reachable again"),
             Finding::CaughtUp(site) => {
                 let state = self.state.view().centre().site(&site).map(|site| site.state.word());
-                tracing::info!(%site, state, "this lost site is back and has caught up");
+                tracing::info!(%site, state, "lost site has recovered and caught up");
             }
         }
     }

@@ -148,7 +148,11 @@ impl<RT: AsyncRuntime> Terms<RT> {
         };
         match outcome {
             Select2::Second(Ok(Ok(_))) => {
-                tracing::info!(term = leader.term, gap_ms = gap.0, "people are heard again");
+                tracing::info!(
+                    term = leader.term,
+                    gap_ms = gap.0,
+                    "leader term started; attended time resumes"
+                );
                 self.clock.on_term_begun(leader);
                 Written::Yes(stamp)
             }
@@ -175,8 +179,8 @@ impl<RT: AsyncRuntime> Terms<RT> {
         let suspect = |site| {
             tracing::warn!(
                 %site,
-                "no node of this site answers the new leader: its agents are to get no new offers until \
-                 one does"
+                "the new leader cannot reach any node at the site: suspending offers to its \
+                 agents until a node responds"
             );
             let command = Command::from(SiteCommand::Suspect { site });
             encode_submission(&Submission::new(self.principal.clone(), command)).into()

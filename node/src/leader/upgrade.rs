@@ -89,7 +89,7 @@ fn upgrade_obstacle(
     }
     let why = match upgrade(now, &known) {
         Upgrade::Ready { .. } => return None,
-        Upgrade::None => format!("no program here knows version {to} of the rules"),
+        Upgrade::None => format!("no node supports feature level {to}"),
         Upgrade::Waits { waits_for, .. } => {
             let words = waits_for.iter().filter_map(|knows| {
                 let node = knows.node.0;
@@ -128,20 +128,20 @@ impl<RT: AsyncRuntime> Leadership<RT> {
                 Err(elsewhere) => self.forward_level_raise(elsewhere.leader_id, &wish).await,
             }
         });
-        raised.await.unwrap_or_else(|_| Answer::unknown("no answer in time"))
+        raised.await.unwrap_or_else(|_| Answer::unknown("no response before the timeout"))
     }
 
     async fn forward_level_raise(&self, leader: Option<NodeId>, wish: &Submission) -> Answer {
         let member = leader.and_then(|leader| Some((leader, self.directory.get(leader)?)));
         let Some((leader, member)) = member else {
-            return Answer::unavailable("no leader is known just now", leader);
+            return Answer::unavailable("no leader is currently known", leader);
         };
         let submission = encode_submission(wish).into();
         let mut peer = self.peers.urgent(leader, &member);
         match peer.raise_version(RaiseVersionRequest { submission }).await {
             Ok(response) => answer_from_wire(Some(response.into_inner())),
             Err(status) => {
-                let words = format!("the way to the leader broke: {}", status.message());
+                let words = format!("the connection to the leader was lost: {}", status.message());
                 // If the connection failed, nothing was sent.
                 match RpcError::of(&status) {
                     Some(RpcError::Connect { .. }) => Answer::unavailable(&words, Some(leader)),
@@ -153,21 +153,24 @@ impl<RT: AsyncRuntime> Leadership<RT> {
 
     pub async fn raise_level_as_leader(&self, wish: Submission) -> Answer {
         let Command::Cluster(ClusterCommand::RaiseVersion { to }) = wish.command else {
-            return Answer::rejected_locally("malformed", "this raises no version");
+            return Answer::rejected_locally(
+                "malformed",
+                "not a command to raise the feature level",
+            );
         };
         // Entries of earlier terms are known to be applied once an entry of this term is.
         let Some(now) = self.look(|sight| sight.centre.version()) else {
             let leader = self.leader().filter(|leader| *leader != self.node);
-            let words = "this node does not lead, or has just begun to; try again in a moment";
+            let words = "this node is not the leader, or was only just elected; try again shortly";
             return Answer::unavailable(words, leader);
         };
         if let Some(why) = upgrade_obstacle(now, to, &self.programs()) {
-            tracing::warn!(now, to, ?why, by = %wish.principal, "the upgrade is not finished");
+            tracing::warn!(now, to, ?why, by = %wish.principal, "upgrade finalisation rejected");
             return Answer::refused(0, &why);
         }
         let answer = self.router.call_local(&wish).await;
         if let Answer::Committed { index, .. } = &answer {
-            tracing::info!(index, to, by = %wish.principal, "the cluster goes by newer rules");
+            tracing::info!(index, to, by = %wish.principal, "feature level raised");
         }
         answer
     }

@@ -22,74 +22,78 @@ type DailyDuration = (&'static str, &'static str, fn(&QueueCounters) -> u64);
 const DAILY_COUNTERS: [DailyCounter; 14] = [
     (
         "quorumcall_queue_offered_today",
-        "Contacts whose waiting ended today, in any way. `quorumcall_queue_offered` has \
-         those that are offered now.",
+        "Number of contacts offered today, counted when their wait ends with any outcome. For \
+         offers in progress, see `quorumcall_queue_offered`.",
         |c| c.offered,
     ),
-    ("quorumcall_queue_answered_today", "Contacts answered today.", |c| c.answered),
+    ("quorumcall_queue_answered_today", "Number of contacts answered today.", |c| c.answered),
     (
         "quorumcall_queue_answered_in_target_today",
-        "Contacts answered today within the service target.",
+        "Number of contacts answered today within the service level threshold.",
         |c| c.answered_in_target,
     ),
-    (
-        "quorumcall_queue_abandoned_today",
-        "Contacts that left today before they were answered.",
-        |c| c.abandoned,
-    ),
+    ("quorumcall_queue_abandoned_today", "Number of contacts abandoned today.", |c| c.abandoned),
     (
         "quorumcall_queue_abandoned_in_target_today",
-        "Contacts that left today before they were answered, within the service target.",
+        "Number of contacts abandoned today within the service level threshold.",
         |c| c.abandoned_in_target,
     ),
     (
         "quorumcall_queue_short_abandons_today",
-        "Contacts that left today so early that they count as misdialled.",
+        "Number of short abandons today: contacts abandoned so early that they count as \
+         misdialled.",
         |c| c.short_abandons,
     ),
     (
         "quorumcall_queue_overflowed_today",
-        "Contacts that went elsewhere today without an agent, or became callbacks, \
-         because of length, wait, closure or drain.",
+        "Number of contacts that overflowed today, to another destination or to a callback, \
+         because of queue length, wait time, closure or drain.",
         |c| c.overflowed,
     ),
-    ("quorumcall_queue_rejected_today", "Contacts turned away today.", |c| c.rejected),
-    ("quorumcall_queue_callbacks_today", "Contacts that became callbacks today.", |c| c.callbacks),
+    ("quorumcall_queue_rejected_today", "Number of contacts rejected today.", |c| c.rejected),
+    ("quorumcall_queue_callbacks_today", "Number of contacts converted to callbacks today.", |c| {
+        c.callbacks
+    }),
     (
         "quorumcall_queue_lost_today",
-        "Contacts given up today: ingress lost, removed, withdrawn.",
+        "Number of contacts dropped today because their ingress was lost, or because they were \
+         removed or withdrawn.",
         |c| c.lost,
     ),
     (
         "quorumcall_queue_transferred_today",
-        "Contacts that an agent answered and passed on today.",
+        "Number of contacts answered and then transferred today.",
         |c| c.transferred,
     ),
-    ("quorumcall_queue_declined_today", "Offers declined today.", |c| c.declined),
-    ("quorumcall_queue_rona_today", "Offers not answered today.", |c| c.rona),
-    ("quorumcall_queue_handled_today", "Contacts whose handling ended today.", |c| c.handled),
+    ("quorumcall_queue_declined_today", "Number of offers declined today.", |c| c.declined),
+    ("quorumcall_queue_rona_today", "Number of offers missed today (ring on no answer).", |c| {
+        c.rona
+    }),
+    ("quorumcall_queue_handled_today", "Number of contacts handled to completion today.", |c| {
+        c.handled
+    }),
 ];
 
 const DAILY_DURATIONS: [DailyDuration; 5] = [
     (
         "quorumcall_queue_wait_today_seconds",
-        "Total wait of the contacts answered today; divided by \
-         `quorumcall_queue_answered_today` it is the average speed of answer.",
+        "Total wait time of contacts answered today. Divide by `quorumcall_queue_answered_today` \
+         for the average speed of answer.",
         |c| c.wait_ms,
     ),
     (
         "quorumcall_queue_wait_max_today_seconds",
-        "Longest wait that ended today, answered or not.",
+        "Longest completed wait today, whether or not the contact was answered.",
         |c| c.wait_max_ms,
     ),
     (
         "quorumcall_queue_talk_today_seconds",
-        "Conversation today, without hold; with hold and wrap-up, divided by \
-         `quorumcall_queue_handled_today`, it is the average handling time.",
+        "Total talk time today, excluding hold. Add hold and wrap-up time and divide by \
+         `quorumcall_queue_handled_today` for the average handling time.",
         |c| c.talk_ms,
     ),
-    ("quorumcall_queue_hold_today_seconds", "Hold today.", |c| c.hold_ms),
-    ("quorumcall_queue_wrap_up_today_seconds", "Wrap-up today.", |c| c.wrap_up_ms),
+    ("quorumcall_queue_hold_today_seconds", "Total hold time today.", |c| c.hold_ms),
+    ("quorumcall_queue_wrap_up_today_seconds", "Total wrap-up time today.", |c| c.wrap_up_ms),
 ];
 
 pub(super) fn write(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
@@ -111,7 +115,7 @@ pub(super) fn write(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Resu
 fn contacts(page: &mut Page<'_>, census: &Census) -> fmt::Result {
     page.gauges(
         "quorumcall_contacts",
-        "Live contacts by stage: `scheduled`, `queued`, `stranded`, `offered`, \
+        "Number of active contacts by stage: `scheduled`, `queued`, `stranded`, `offered`, \
          `accepted`, `connected`, `held`, `wrap-up`.",
         |out| {
             for (stage, count) in census.contacts.by_word() {
@@ -131,28 +135,32 @@ fn queues(page: &mut Page<'_>, queues: &[QueueCensus], now: LogTime) -> fmt::Res
             Ok(())
         })
     };
-    each("quorumcall_queue_waiting", "Contacts that wait in their place.", |q| q.contacts.queued)?;
+    each("quorumcall_queue_waiting", "Number of contacts waiting in the queue.", |q| {
+        q.contacts.queued
+    })?;
     each(
         "quorumcall_queue_offered",
-        "Contacts that are offered to an agent, or being connected.",
+        "Number of contacts being offered or connected to an agent.",
         |q| q.contacts.before_agents(),
     )?;
     each(
         "quorumcall_queue_connected",
-        "Contacts with an agent: in conversation, on hold, in wrap-up.",
+        "Number of contacts with an agent: in conversation, on hold or in wrap-up.",
         |q| q.contacts.with_agents(),
     )?;
     each(
         "quorumcall_queue_stranded",
-        "Contacts that keep their place and whose ingress is gone.",
+        "Number of contacts that keep their queue position while their ingress is disconnected.",
         |q| q.contacts.stranded,
     )?;
-    each("quorumcall_queue_scheduled", "Callbacks whose time has not come.", |q| {
-        q.contacts.scheduled
-    })?;
+    each(
+        "quorumcall_queue_scheduled",
+        "Number of scheduled callbacks that are not yet due.",
+        |q| q.contacts.scheduled,
+    )?;
     page.gauges(
         "quorumcall_queue_oldest_wait_seconds",
-        "Longest present wait, since the contact entered the queue; 0 if nobody waits.",
+        "Longest current wait, measured from entry into the queue; 0 if the queue is empty.",
         |out| {
             for queue in queues {
                 let waited = queue.waiting_since.map_or(0, |since| now.since(since).0);
@@ -163,10 +171,10 @@ fn queues(page: &mut Page<'_>, queues: &[QueueCensus], now: LogTime) -> fmt::Res
     )?;
     page.gauges(
         "quorumcall_queue_agents",
-        "Agents who serve the queue: `ready` without a contact, `busy` with one or an \
-         offer, `not-ready`, `unreachable` (session lost), `offline`, `out-of-service` \
-         (ready in a city that gets no offers). An agent who serves two queues is \
-         counted in both.",
+        "Number of agents serving the queue, by state: `ready` (no contact), `busy` (with a \
+         contact or an offer), `not-ready`, `unreachable` (session lost), `offline`, \
+         `out-of-service` (ready at a site that receives no offers). An agent is counted in \
+         every queue served.",
         |out| {
             for queue in queues {
                 for (state, count) in queue.agents.by_word() {
@@ -198,11 +206,13 @@ fn queues(page: &mut Page<'_>, queues: &[QueueCensus], now: LogTime) -> fmt::Res
 fn unserved(page: &mut Page<'_>, board: &Board) -> fmt::Result {
     page.gauges(
         "quorumcall_queue_unserved",
-        "Customers on the line, in a chat or due for a callback whom nobody on duty can take now or \
+        "Number of waiting calls, chats and due callbacks that no agent on duty can take now or \
          within a minute.",
         |out| {
             let queues = board.queues_lately().into_iter();
-            for (queue, count) in queues.map(|row| (row.queue.id(), row.unserved)).collect::<BTreeMap<_, _>>() {
+            for (queue, count) in
+                queues.map(|row| (row.queue.id(), row.unserved)).collect::<BTreeMap<_, _>>()
+            {
                 out.put([("queue", queue.as_str())], count)?;
             }
             Ok(())
@@ -213,8 +223,8 @@ fn unserved(page: &mut Page<'_>, board: &Board) -> fmt::Result {
 fn sites(page: &mut Page<'_>, census: &Census) -> fmt::Result {
     page.gauges(
         "quorumcall_site_state",
-        "1 for the state that the site is in: `active`, `suspect`, `lost`, `returning`, \
-         `draining`, `drained`; 0 for the others.",
+        "1 for the site's current state (`active`, `suspect`, `lost`, `returning`, `draining` or \
+         `drained`); 0 for all other states.",
         |out| {
             for site in &census.sites {
                 for state in SITE_STATES {
@@ -227,7 +237,7 @@ fn sites(page: &mut Page<'_>, census: &Census) -> fmt::Result {
     )?;
     page.gauges(
         "quorumcall_site_off_as_planned",
-        "1 if the site is lost because it was drained and then switched off.",
+        "1 if the site is down because it was drained and then shut down.",
         |out| {
             for site in &census.sites {
                 let is_off = u32::from(site.off_as_planned);
@@ -238,7 +248,7 @@ fn sites(page: &mut Page<'_>, census: &Census) -> fmt::Result {
     )?;
     page.gauges(
         "quorumcall_site_agents",
-        "Agents who work there, by the states of `quorumcall_queue_agents`; offline \
+        "Number of agents at the site, by the states of `quorumcall_queue_agents`. Offline \
          agents are counted at their home site.",
         |out| {
             for site in &census.sites {
@@ -251,7 +261,7 @@ fn sites(page: &mut Page<'_>, census: &Census) -> fmt::Result {
     )?;
     page.gauges(
         "quorumcall_site_engaged",
-        "Contacts and offers of agents who work there.",
+        "Number of contacts and offers assigned to agents at the site.",
         |out| {
             for site in &census.sites {
                 out.put([("site", site.id.as_str())], site.engaged)?;
@@ -259,12 +269,16 @@ fn sites(page: &mut Page<'_>, census: &Census) -> fmt::Result {
             Ok(())
         },
     )?;
-    page.gauges("quorumcall_site_waiting", "Contacts that wait with their media there.", |out| {
-        for site in &census.sites {
-            out.put([("site", site.id.as_str())], site.waiting)?;
-        }
-        Ok(())
-    })
+    page.gauges(
+        "quorumcall_site_waiting",
+        "Number of waiting contacts whose media is at the site.",
+        |out| {
+            for site in &census.sites {
+                out.put([("site", site.id.as_str())], site.waiting)?;
+            }
+            Ok(())
+        },
+    )
 }
 
 #[cfg(test)]

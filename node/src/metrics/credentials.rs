@@ -20,9 +20,9 @@ pub(super) fn write(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Resu
     };
     page.gauges(
         "quorumcall_credential_expiry_timestamp_seconds",
-        "Earliest expiry of the credentials of a principal, in seconds since 1970. `kind`: `certificate`, \
-         `https-certificate`, `api-key`, `ssh-key` or `ca-certificate`. At most 1,000 series, those of \
-         gateways first.",
+        "Earliest expiry time of a principal's credentials, in seconds since the Unix epoch. \
+         `kind` is `certificate`, `https-certificate`, `api-key`, `ssh-key` or `ca-certificate`. \
+         Limited to 1,000 series; gateways take precedence.",
         |out| {
             all.iter().take(SERIES_MAX).try_for_each(|expiry| {
                 let principal = expiry.principal.as_ref().map_or("", |name| name.as_str());

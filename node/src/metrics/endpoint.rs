@@ -103,7 +103,7 @@ impl Endpoint {
             let stream = match self.listener.accept().await {
                 Ok((stream, _)) => stream,
                 Err(error) => {
-                    tracing::warn!(%error, "cannot take a connection for metrics");
+                    tracing::warn!(%error, "failed to accept a metrics connection");
                     tokio::time::sleep(ACCEPT_BACK_OFF).await;
                     continue;
                 }
@@ -111,14 +111,14 @@ impl Endpoint {
             while connections.try_join_next().is_some() {}
             if connections.len() >= CONNECTIONS_MAX {
                 let open = connections.len();
-                tracing::debug!(open, "connection for metrics refused: too many are open");
+                tracing::debug!(open, "metrics connection rejected: too many open connections");
                 continue;
             }
             let (scraper, timer) = (scraper.clone(), timer.clone());
             connections.spawn(async move {
                 let answer = scraper.serve_one_request(stream, timer);
                 if tokio::time::timeout(CONNECTION_TIMEOUT, answer).await.is_err() {
-                    tracing::debug!("connection for metrics ended: it took too long");
+                    tracing::debug!("metrics connection timed out");
                 }
             });
         }
@@ -147,22 +147,22 @@ impl Scraper {
             .keep_alive(false)
             .serve_connection(TokioIo::new(stream), service);
         if let Err(error) = connection.await {
-            tracing::debug!(%error, "connection for metrics broke");
+            tracing::debug!(%error, "metrics connection failed");
         }
     }
 
     async fn answer(&self, request: Request<Incoming>) -> Response<String> {
         if request.uri().path() != PATH {
-            return refusal(StatusCode::NOT_FOUND, "metrics are at /metrics\n");
+            return refusal(StatusCode::NOT_FOUND, "metrics are served at /metrics\n");
         }
         if request.method() != Method::GET {
-            let mut refused = refusal(StatusCode::METHOD_NOT_ALLOWED, "metrics are got by GET\n");
+            let mut refused = refusal(StatusCode::METHOD_NOT_ALLOWED, "only GET is allowed\n");
             refused.headers_mut().insert(ALLOW, HeaderValue::from_static("GET"));
             return refused;
         }
         let format = ExpositionFormat::of(request.headers());
         let Some(text) = self.scrape(format).await else {
-            let words = "the metrics could not be written\n";
+            let words = "failed to encode the metrics\n";
             return refusal(StatusCode::INTERNAL_SERVER_ERROR, words);
         };
         let mut response = Response::new(text);

@@ -20,8 +20,7 @@ pub(super) fn write(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Resu
     let readings = node.neighbours().readings();
     page.gauges(
         "quorumcall_peer_up",
-        "1 if the member answered when it was asked last; members ask each other every \
-         second.",
+        "1 if the member responded to the last probe. Members probe each other every second.",
         |out| {
             for member in members.iter().filter(|member| **member != node.number()) {
                 let is_up = u32::from(readings.contains_key(member));
@@ -33,7 +32,7 @@ pub(super) fn write(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Resu
     let off = drained_offline_members(node);
     page.gauges(
         "quorumcall_peer_off_as_planned",
-        "1 if the member is at a site that was drained and then switched off.",
+        "1 if the member's site was drained and then shut down.",
         |out| {
             for member in members.iter().filter(|member| **member != node.number()) {
                 out.put([("peer", &member.to_string())], u32::from(off.contains(member)))?;
@@ -51,38 +50,42 @@ pub(super) fn write(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Resu
     };
     each(
         "quorumcall_peer_clock_offset_seconds",
-        "Wall clock of the peer less that of this node, with half of the round trip \
-         taken off.",
+        "Offset of the peer's wall clock from this node's, corrected by half the round-trip time.",
         |reading| reading.clock_offset_ms as f64 / 1_000.0,
     )?;
-    each("quorumcall_peer_round_trip_seconds", "Round trip to the peer.", |reading| {
+    each("quorumcall_peer_round_trip_seconds", "Round-trip time to the peer.", |reading| {
         reading.round_trip.as_secs_f64()
     })?;
     each(
         "quorumcall_peer_lacks_log",
-        "1 if the disk of the peer went back, and the peer has not caught up yet with what it had \
-         acknowledged. It counts as lost until then.",
+        "1 if the peer's disk was rolled back and it has not yet recovered the entries it had \
+         acknowledged. It is treated as down until then.",
         |reading| {
             f64::from(u8::from(reading.vitals.went_back == Some(RollbackState::MissingEntries)))
         },
     )?;
-    page.gauges("quorumcall_peer_applied_index", "Last entry that the peer has applied.", |out| {
-        for (peer, reading) in &readings {
-            out.put([("peer", &peer.to_string())], reading.applied)?;
-        }
-        Ok(())
-    })?;
+    page.gauges(
+        "quorumcall_peer_applied_index",
+        "Index of the last log entry applied by the peer.",
+        |out| {
+            for (peer, reading) in &readings {
+                out.put([("peer", &peer.to_string())], reading.applied)?;
+            }
+            Ok(())
+        },
+    )?;
     page.gauge(
         "quorumcall_clock_error_seconds",
-        "Wall clock of this node less the median of all. Beyond 0.5 s, either way, the \
-         node does not lead. No sample if fewer than two peers answer.",
+        "Offset of this node's wall clock from the cluster median. Beyond 0.5 s in either \
+         direction, the node is not eligible for leadership. Absent if fewer than two peers \
+         respond.",
         node.neighbours().clock_error_ms().map(|error| error as f64 / 1_000.0),
     )?;
     let replay = node.state().view().centre().is_replay();
     page.gauge(
         "quorumcall_log_time_offset_seconds",
-        "Log time, as this node knows it, less its wall clock; no sample where clients \
-         own log time.",
+        "Offset of log time, as seen by this node, from its wall clock. Absent if clients \
+         control log time.",
         (!replay).then(|| log_time_offset_s(node)),
     )
 }

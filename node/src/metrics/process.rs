@@ -10,15 +10,23 @@ use super::page::{Page, seconds};
 pub(super) fn write(page: &mut Page<'_>, started_ms: u64) -> fmt::Result {
     page.gauge(
         "process_start_time_seconds",
-        "When the daemon started, in seconds since 1970.",
+        "Start time of the process, in seconds since the Unix epoch.",
         Some(seconds(started_ms)),
     )?;
-    page.counter("process_cpu_seconds", "Processor time that it has used (Linux).", cpu_s())?;
-    page.gauge("process_resident_memory_bytes", "Its resident memory (Linux).", resident_bytes())?;
-    page.gauge("process_open_fds", "Files and sockets that it has open (Linux).", open_files())?;
+    page.counter(
+        "process_cpu_seconds",
+        "Total CPU time used by the process (Linux only).",
+        cpu_s(),
+    )?;
+    page.gauge(
+        "process_resident_memory_bytes",
+        "Resident memory size in bytes (Linux only).",
+        resident_bytes(),
+    )?;
+    page.gauge("process_open_fds", "Number of open file descriptors (Linux only).", open_files())?;
     page.gauge(
         "process_max_fds",
-        "Files and sockets that it may have open; no sample if there is no limit.",
+        "Maximum number of open file descriptors. Absent if unlimited.",
         getrlimit(Resource::Nofile).current,
     )
 }

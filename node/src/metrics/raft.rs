@@ -35,52 +35,60 @@ pub(super) fn write(
     )?;
     page.gauge(
         "quorumcall_raft_quorum",
-        "1 if this node leads a quorum or follows a leader that does. At 0 its figures of the \
-         centre are frozen.",
+        "1 if this node leads a quorum or follows a leader that does. While it is 0, this node's \
+         contact centre metrics are frozen.",
         Some(u32::from(node.is_quorum_recent(age))),
     )?;
     page.gauge(
         "quorumcall_raft_voter",
-        "1 if this node votes, 0 if it is a learner.",
+        "1 if this node is a voter, 0 if it is a learner.",
         Some(u32::from(role != Role::Learner)),
     )?;
-    page.gauge("quorumcall_raft_term", "Raft term of this node.", Some(term))?;
-    page.gauge("quorumcall_raft_last_log_index", "Last entry in its log.", Some(last))?;
+    page.gauge("quorumcall_raft_term", "Current Raft term of this node.", Some(term))?;
+    page.gauge(
+        "quorumcall_raft_last_log_index",
+        "Index of the last entry in this node's log.",
+        Some(last),
+    )?;
     page.gauge(
         "quorumcall_raft_committed_index",
-        "Last entry that it knows to be committed.",
+        "Index of the last log entry known to be committed.",
         Some(committed),
     )?;
-    page.gauge("quorumcall_raft_applied_index", "Last entry that it has applied.", Some(applied))?;
+    page.gauge(
+        "quorumcall_raft_applied_index",
+        "Index of the last log entry applied.",
+        Some(applied),
+    )?;
     page.gauge(
         "quorumcall_raft_lag_entries",
-        "Entries that it knows to be committed and has not applied.",
+        "Number of committed log entries not yet applied.",
         Some(lag),
     )?;
     page.gauge(
         "quorumcall_raft_snapshot_index",
-        "Last entry that its snapshot covers; 0 if it has none.",
+        "Index of the last log entry included in the snapshot; 0 if there is no snapshot.",
         Some(snapshot),
     )?;
     page.gauge(
         "quorumcall_raft_purged_index",
-        "Last entry that its log no longer has; 0 if it has all.",
+        "Index of the last entry purged from the log; 0 if none has been purged.",
         Some(purged),
     )?;
     page.gauge(
         "quorumcall_raft_heard_seconds",
-        "Time since it last confirmed that the leader has a quorum; no sample if not \
-         since it started.",
+        "Time since this node last confirmed that the leader has a quorum. Absent until the \
+         first confirmation after startup.",
         age.map(|age| age.as_secs_f64()),
     )?;
     page.gauge(
         "quorumcall_drill_cut_off",
-        "1 while the node serves nobody because its city is lost for a drill.",
+        "1 while the node is out of service because of a drill at its site.",
         Some(u32::from(node.fence().standing().is_some())),
     )?;
     page.counter(
         "quorumcall_raft_leader_changes",
-        "Beginnings of a leadership that it saw since it started.",
+        "Number of leader changes seen since this node started.",
         Some(leaders.get()),
     )
 }

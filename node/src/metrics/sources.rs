@@ -49,12 +49,12 @@ impl Collector for MetricSources {
         let About { cluster, node: number, site, .. } = about;
         page.info(
             "quorumcall_node",
-            "Which node this is.",
+            "Identity of this node.",
             [("cluster", cluster), ("node", number), ("site", site)],
         )?;
         page.info(
             "quorumcall_build",
-            "Version of the program.",
+            "Build information, including the version.",
             [("version", env!("CARGO_PKG_VERSION"))],
         )?;
         centre::write(&mut page, node)?;
@@ -64,8 +64,8 @@ impl Collector for MetricSources {
         traffic::write(&mut page, node)?;
         page.gauge(
             "quorumcall_certificate_expiry_timestamp_seconds",
-            "End of the certificates that the node shows now, of the first that ends, in seconds since \
-         1970; certificates of 90 days are renewed when 30 are left.",
+            "Earliest expiry time of the node's current certificates, in seconds since the Unix \
+             epoch. 90-day certificates are renewed 30 days before expiry.",
             about.credentials.held().expires_s().ok(),
         )?;
         super::credentials::write(&mut page, node)?;

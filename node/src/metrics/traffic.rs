@@ -15,10 +15,10 @@ pub(super) fn write(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Resu
 fn commands(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
     page.counters(
         "quorumcall_commands",
-        "Commands that came in here and were answered. `from`: `client`; `peer`, passed \
-         on by another node, which counts it as its client's; `node`, written by this \
-         node as the leader. `outcome`: `committed`; `refused`; `unavailable`, not in \
-         the log; `unknown`, may be in the log.",
+        "Number of commands that this node received and answered. `from`: `client`; `peer` \
+         (forwarded by another node, which counts it as `client`); `node` (issued by this node \
+         as leader). `outcome`: `committed`; `refused` (rejected); `unavailable` (not in the \
+         log); `unknown` (possibly in the log).",
         |out| {
             for origin in Origin::ALL {
                 for (outcome, count) in node.commands().answers(origin) {
@@ -30,31 +30,30 @@ fn commands(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
     )?;
     page.histogram(
         "quorumcall_command_seconds",
-        "Duration of the commands of clients that were carried out, from coming in at \
-         this node to the answer.",
+        "Latency of executed client commands, from receipt on this node to the response.",
         &node.commands().latencies_us.read(),
         1e6,
     )?;
     let Load { commands, bytes, batches } = node.load();
     page.gauge(
         "quorumcall_inbox_commands",
-        "Commands that wait for a batch; arrivals are refused at half of \
+        "Number of commands waiting to be batched; new contacts are rejected at half of \
          `inbound_commands`.",
         Some(commands as u64),
     )?;
     page.gauge(
         "quorumcall_inbox_bytes",
-        "Size of the commands that wait for a batch.",
+        "Size of the commands waiting to be batched, in bytes.",
         Some(bytes as u64),
     )?;
     page.gauge(
         "quorumcall_batches_in_flight",
-        "Entries that this node has proposed and that are not applied yet.",
+        "Number of log entries proposed by this node and not yet applied.",
         Some(batches as u64),
     )?;
     page.histogram(
         "quorumcall_batch_commands",
-        "Commands in each entry that this node has proposed.",
+        "Number of commands per log entry proposed by this node.",
         &node.commands().batches.read(),
         1.0,
     )
@@ -64,16 +63,15 @@ fn calls(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
     let rpc = node.rpc();
     page.gauge(
         "quorumcall_rpc_connections",
-        "Open connections of clients and peers, at most 16,384.",
+        "Number of open client and peer connections (at most 16,384).",
         Some(rpc.connections.get()),
     )?;
     page.counters(
         "quorumcall_rpc_connections_refused",
-        "Connections that were not served. `reason`: `full`, also when 16 callers \
-         without an identity were being answered; `handshake`, no TLS 1.3 with a \
-         certificate of the cluster's authority in time; `stranger`, a certificate that \
-         names nobody of this cluster; `dismissed`, a certificate of a removed node, or \
-         a revoked one.",
+        "Number of rejected connections. `reason`: `full` (connection limit, or 16 \
+         unauthenticated clients already being served); `handshake` (no timely TLS 1.3 handshake \
+         with a certificate from the cluster's CA); `stranger` (the certificate's subject is not \
+         of this cluster); `dismissed` (the certificate is revoked or belongs to a removed node).",
         |out| {
             for why in Refusal::ALL {
                 out.put([("reason", why.word())], rpc.refusals(why))?;
@@ -83,9 +81,8 @@ fn calls(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
     )?;
     page.counters(
         "quorumcall_rpc_requests",
-        "Calls that are over, by gRPC status (`OK`, `PERMISSION_DENIED`, …; `CANCELLED` \
-         also when the connection broke). Methods are those of the contract, and \
-         `other` for all others.",
+        "Number of completed RPCs, by gRPC status (`OK`, `PERMISSION_DENIED`, …; `CANCELLED` \
+         includes broken connections). Methods outside the API are counted as `other`.",
         |out| {
             for (name, method) in rpc.methods() {
                 // A series should exist before its first event, but all statuses would yield a
@@ -100,7 +97,7 @@ fn calls(page: &mut Page<'_>, node: &Node<TokioRuntime>) -> fmt::Result {
     )?;
     page.gauges(
         "quorumcall_rpc_requests_in_flight",
-        "Calls that are not over; a session of an agent, an ingress or a watch is one.",
+        "Number of RPCs in progress; each agent session, ingress stream and watch counts as one.",
         |out| {
             for (name, method) in rpc.methods() {
                 out.put([("method", name)], method.in_flight.get())?;

@@ -75,11 +75,13 @@ impl Arrivals {
             }
             let mut headers = MetadataMap::new();
             Part { from: has, ..part }.write(&mut headers);
-            let words = format!("{has} bytes of this snapshot are here already");
+            let words = format!("{has} bytes of this snapshot have already been received");
             return Err(Status::with_metadata(Code::Aborted, words, headers));
         }
         if part.is_some_and(|part| part.from > 0) {
-            return Err(failed("the beginning of this snapshot is not here any more"));
+            return Err(failed(
+                "cannot resume the snapshot transfer: the partial snapshot has been discarded",
+            ));
         }
         last.checksum = part.map(|part| part.checksum);
         (last.receiver, last.whole) = (None, None);
@@ -91,11 +93,11 @@ impl Arrivals {
         let mut last = self.last();
         let is_current = last.call == call;
         let Some(receiver) = last.receiver.as_mut().filter(|_| is_current) else {
-            return Err(failed("this snapshot comes by another call now"));
+            return Err(failed("snapshot transfer superseded by a newer request"));
         };
         if receiver.length() + data.len() as u64 > length {
             last.receiver = None;
-            return Err(refused(format!("more than the {length} bytes announced")));
+            return Err(refused(format!("snapshot exceeds its declared length of {length} bytes")));
         }
         let written = receiver.write(data);
         if written.is_err() {
@@ -115,15 +117,15 @@ impl Arrivals {
         use v1::snapshot_chunk::Chunk;
         let Some(Chunk::Start(start)) = chunks.message().await?.and_then(|first| first.chunk)
         else {
-            return Err(refused("a snapshot begins with its start"));
+            return Err(refused("a snapshot transfer must begin with a start message"));
         };
         let vote = start.vote.map(vote_from_stored);
-        let vote = vote.ok_or_else(|| refused("a start names a vote"))?;
+        let vote = vote.ok_or_else(|| refused("the snapshot's start message has no vote"))?;
         let length = start.length;
         let call = self.blocking::<RT, _>(move |there| there.begin(part)).await?;
         while let Some(v1::SnapshotChunk { chunk }) = chunks.message().await? {
             let Some(Chunk::Data(data)) = chunk else {
-                return Err(refused("after its start a snapshot is bytes"));
+                return Err(refused("only data chunks may follow a snapshot's start message"));
             };
             self.blocking::<RT, _>(move |there| there.write(call, &data, length)).await?;
         }
@@ -141,7 +143,7 @@ impl Arrivals {
             }
             last.receiver.take_if(|receiver| is_current && receiver.length() == length)
         };
-        let receiver = receiver.ok_or_else(|| refused("the snapshot ended too early"))?;
+        let receiver = receiver.ok_or_else(|| refused("the snapshot stream ended prematurely"))?;
         let snapshot = receiver.finish().map_err(failed)?;
         self.keep(call, &snapshot);
         Ok(snapshot)

@@ -130,14 +130,14 @@ impl<RT: AsyncRuntime> PeerService<RT> {
             match self.fetch_events(peer, gap, since).await {
                 Ok(0) => {}
                 Ok(blocks) => {
-                    tracing::info!(node, blocks, range = ?gap.range, "events have come");
+                    tracing::info!(node, blocks, range = ?gap.range, "fetched missing events from peer");
                     has_come = true;
                     break;
                 }
                 // The peer runs an older release without this store.
                 Err(status) if status.code() == Code::Unimplemented => {}
                 Err(why) => {
-                    tracing::debug!(node, %why, "events cannot be had from this node");
+                    tracing::debug!(node, %why, "failed to fetch events from peer");
                     have_answered = false;
                 }
             }
@@ -166,12 +166,12 @@ impl<RT: AsyncRuntime> PeerService<RT> {
                 Err(status) => break Err(status),
             };
             if data.len() + chunk.data.len() > BLOCK_BYTES_MAX {
-                break Err(refused("a block of events is too large"));
+                break Err(refused("event block is too large"));
             }
             data.extend_from_slice(&chunk.data);
             let Some(head) = chunk.head else { continue };
             let block = Block::checked(BlockHeader::decode_stored(&head), data.split().freeze());
-            let Some(block) = block else { break Err(refused("events came damaged")) };
+            let Some(block) = block else { break Err(refused("received a corrupt event block")) };
             bytes += block.bytes().len();
             blocks.push(block);
             if bytes >= BACKFILL_BATCH_BYTES {
@@ -243,11 +243,13 @@ impl<RT: AsyncRuntime> PeerService<RT> {
             let peer = self.peers.bulk(node, &member);
             match self.fetch_screens(peer, hours).await {
                 Ok(0) => {}
-                Ok(minutes) => tracing::info!(node, minutes, "screens have come"),
+                Ok(minutes) => {
+                    tracing::info!(node, minutes, "fetched dashboard snapshots from peer")
+                }
                 // The peer runs an older release without this store.
                 Err(status) if status.code() == Code::Unimplemented => {}
                 Err(why) => {
-                    tracing::debug!(node, %why, "screens cannot be had from this node");
+                    tracing::debug!(node, %why, "failed to fetch dashboard snapshots from peer");
                     have_answered = false;
                 }
             }

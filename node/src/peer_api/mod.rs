@@ -97,7 +97,8 @@ impl<RT: AsyncRuntime> PeerService<RT> {
     fn authorise_transfer<T>(&self, request: &Request<T>) -> Result<Pace<RT>, Status> {
         let asks = self.check(request)?;
         let member = self.directory.get(asks);
-        let member = member.ok_or_else(|| refused("only members fetch what others keep"))?;
+        let member =
+            member.ok_or_else(|| refused("only cluster members may fetch data from peers"))?;
         Ok(self.peers.pace(asks, &member))
     }
 
@@ -112,7 +113,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
     fn candidate(&self, request: v1::VoteRequest) -> Result<VoteRequest<Types<RT>>, Status> {
         let request = convert::vote_request_from_wire(request).map_err(refused)?;
         if !self.past.can_vote_for(request.last_log_id) {
-            let words = "this node has had more of the log than the candidate has";
+            let words = "the candidate's log lacks entries that this node previously held";
             return Err(Status::failed_precondition(words));
         }
         Ok(request)
@@ -178,7 +179,7 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
                     Some((Append { request, at, stamp, requests: 1 }, requests))
                 }
                 Err(error) => {
-                    tracing::error!(%error, "an append that cannot be read");
+                    tracing::error!(%error, "failed to decode append request");
                     None
                 }
             }
@@ -336,11 +337,11 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             committed.voter_ids().any(|voter| voter == node)
         };
         if is_leaving || !is_voter {
-            return Err(Status::permission_denied("only who votes keeps the authority's key"));
+            return Err(Status::permission_denied("only voters may hold the CA key"));
         }
         let keeper = self.keeper.clone();
         let kept = RT::spawn_blocking(move || keeper.authority()).await.map_err(failed)?;
-        let kept = kept.map_err(|_| failed("it cannot be read here"))?;
+        let kept = kept.map_err(|_| failed("the CA key cannot be read on this node"))?;
         let pem = kept.map_or_else(Vec::new, |authority| authority.to_pem().into_bytes());
         Ok(Response::new(v1::FetchAuthorityResponse { pem: pem.into() }))
     }
@@ -362,22 +363,22 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
             (is_voter, known.is_some() && committed.get_node(&node) == known.as_ref())
         };
         if !is_voter {
-            return Err(Status::failed_precondition("this node does not vote"));
+            return Err(Status::failed_precondition("this node is not a voter"));
         }
         if !is_member {
-            let words = format!("node {node} is no member of what is committed here");
+            let words = format!("node {node} is not in this node's committed membership");
             return Err(Status::permission_denied(words));
         }
         let signing_request = &request.get_ref().signing_request;
         let signing_request = SigningRequest::parse(signing_request).map_err(refused)?;
         let keeper = self.keeper.clone();
         let kept = RT::spawn_blocking(move || keeper.authority()).await.map_err(failed)?;
-        let kept = kept.map_err(|_| failed("the key of the authority cannot be read here"))?;
-        let no_key = || Status::failed_precondition("the key of the authority is not kept here");
+        let kept = kept.map_err(|_| failed("this node cannot read the CA key"))?;
+        let no_key = || Status::failed_precondition("this node does not hold the CA key");
         let authority = kept.ok_or_else(no_key)?;
         let (for_whom, now_ms) = (acd::ids::NodeId(node), self.clock.wall_ms());
         let signed = authority.certify(for_whom, &signing_request, now_ms).map_err(failed)?;
-        tracing::info!(node, "a certificate is renewed");
+        tracing::info!(node, "renewed node certificate");
         Ok(Response::new(v1::RenewResponse { certificate: signed.to_vec().into() }))
     }
 
@@ -409,7 +410,9 @@ impl<RT: AsyncRuntime> Peer for PeerService<RT> {
         // The next drill may have started without being applied here yet. Any higher id is an error
         // and would exclude this node from future drills.
         if drill.0 > last.saturating_add(1) {
-            return Err(Status::failed_precondition(format!("this node knows no drill {drill}")));
+            return Err(Status::failed_precondition(format!(
+                "drill {drill} is unknown to this node"
+            )));
         }
         // `applied` was read before lifting the fence, so it reflects nothing received since the
         // fence was raised.

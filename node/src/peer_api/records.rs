@@ -60,7 +60,7 @@ impl ReceivedRecords {
         let v1::RecordsChunk { from, records, covered_to, .. } = chunk;
         let to = covered_to.unwrap_or(from);
         if from > to || !self.wanted.contains(&from) || !self.wanted.contains(&to) {
-            return Err(refused("these are records of other entries"));
+            return Err(refused("the records cover a different log range than requested"));
         }
         // The peer may lack the earlier entries.
         self.from = self.from.max(from);
@@ -100,7 +100,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         }
         if self.records.is_missing(from) {
             // Older releases assume that anything before the first record received was deleted.
-            return Err(failed("this node still fetches these records itself"));
+            return Err(failed("this node is still fetching these records"));
         }
         let within = |segment: &SegmentInfo| segment.from.max(from)..=segment.to.min(to);
         let mut ranges: Vec<_> = self.records.segments().iter().map(within).collect();
@@ -188,13 +188,13 @@ impl<RT: AsyncRuntime> PeerService<RT> {
                     true => tracing::info!(
                         from,
                         to,
-                        "older records are still being fetched from other nodes: reports of this \
-                         time are incomplete here"
+                        "still fetching older records from peers; this node's reports for the \
+                         period are incomplete"
                     ),
                     false => tracing::warn!(
                         from,
                         to,
-                        "older records are missing here, and the disk is too full to fetch them"
+                        "cannot fetch missing older records: not enough disk space"
                     ),
                 }
             }
@@ -233,7 +233,7 @@ impl<RT: AsyncRuntime> PeerService<RT> {
                 Ok(RangeResponse::Nothing) => {}
                 Ok(RangeResponse::Deleted) => are_deleted = true,
                 Err(why) => {
-                    tracing::debug!(node, %why, "records cannot be had from this node");
+                    tracing::debug!(node, %why, "failed to fetch records from peer");
                     have_answered = false;
                 }
             }
@@ -241,11 +241,11 @@ impl<RT: AsyncRuntime> PeerService<RT> {
         if !are_deleted || !have_answered {
             return false;
         }
-        tracing::info!(?range, "no node has the records of these entries any more");
+        tracing::info!(?range, "records for this log range are no longer available on any node");
         match self.store_records(range, Vec::new()).await {
             Ok(()) => true,
             Err(error) => {
-                tracing::warn!(%error, "records cannot be written now");
+                tracing::warn!(%error, "failed to write fetched records");
                 false
             }
         }

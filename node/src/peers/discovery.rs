@@ -25,7 +25,7 @@ pub async fn discover<RT: AsyncRuntime>(directory: Directory, peers: Peers<RT>) 
             let members = answer.into_inner().members.into_iter();
             match members.map(member_from_stored).collect::<Result<Vec<_>, _>>() {
                 Ok(members) => directory.introduce(members.into_iter().collect()),
-                Err(error) => tracing::warn!(node, %error, "a peer's list cannot be read"),
+                Err(error) => tracing::warn!(node, %error, "failed to decode a peer's member list"),
             }
         }
         RT::sleep(DISCOVERY_INTERVAL).await;

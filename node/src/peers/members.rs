@@ -145,8 +145,8 @@ impl Directory {
     pub fn check_not_clone(&self, node: NodeId, metadata: &MetadataMap) -> Result<(), Status> {
         if caller_boot_number(metadata).is_some_and(|start| self.copies.is_clone(node, start)) {
             return Err(Status::permission_denied(format!(
-                "the disk of node {node} runs twice, and this is not the one at the member's \
-                 address: stop it, and delete its folder"
+                "the data directory of node {node} is in use by two processes, and this one is \
+                 not at the member's address: stop it and delete its data directory"
             )));
         }
         Ok(())
@@ -219,10 +219,11 @@ impl Directory {
         caller: Option<&Caller>,
         metadata: &MetadataMap,
     ) -> Result<NodeId, Status> {
-        let caller = caller.ok_or_else(|| Status::unauthenticated("no certificate"))?;
+        let caller =
+            caller.ok_or_else(|| Status::unauthenticated("no client certificate was presented"))?;
         let Some(acd::ids::NodeId(node)) = node_of(&caller.principal) else {
             return Err(Status::permission_denied(format!(
-                "{} is not a node; this service is for nodes",
+                "{} is not a node; only nodes may use this service",
                 caller.principal
             )));
         };
@@ -236,25 +237,25 @@ impl Directory {
             u128::from_str_radix(text, 16).ok()
         };
         if number(&CLUSTER) != Some(self.own.cluster) {
-            return Err(Status::permission_denied("the call is for another cluster"));
+            return Err(Status::permission_denied("the request is for a different cluster"));
         }
         if number(&TO_INCARNATION) != Some(self.own.incarnation) {
             return Err(Status::permission_denied(format!(
-                "the call is for another disk of node {}: its data folder was replaced, or its \
-                 cluster was recovered without you; in the first case join a new node and remove \
-                 this number then, in the second wipe this node's folder and join anew",
+                "the request is for a different disk of node {}. If its data directory was \
+                 replaced, join a new node and then remove this node ID; if the cluster was \
+                 recovered without the calling node, wipe the caller's data directory and rejoin",
                 self.own.node
             )));
         }
         let from = metadata.get(FROM.as_str()).and_then(|v| v.to_str().ok()?.parse().ok());
         let Some(member) = self.get(node).filter(|_| from == Some(node)) else {
             self.stranger.notify_one();
-            return Err(Status::permission_denied(format!("node {node} is not a member")));
+            return Err(Status::permission_denied(format!("node {node} is not a cluster member")));
         };
         if number(&FROM_INCARNATION) != Some(member.incarnation) {
             return Err(Status::permission_denied(format!(
-                "node {node} has another disk than it joined with: join a new node for it, and \
-                 remove this number then"
+                "the disk of node {node} is not the one it joined with: join a replacement node, \
+                 then remove this node ID"
             )));
         }
         Ok(())

@@ -192,7 +192,9 @@ impl<RT: AsyncRuntime> Peers<RT> {
         let Shared { connector, patience, .. } = &*self.shared;
         match RT::timeout(patience.connect, connector.connect(address)).await {
             Ok(connected) => connected.map(drop),
-            Err(_) => Err(io::Error::new(io::ErrorKind::TimedOut, "no answer in time")),
+            Err(_) => {
+                Err(io::Error::new(io::ErrorKind::TimedOut, "no response before the timeout"))
+            }
         }
     }
 
@@ -342,11 +344,13 @@ fn rpc_error<RT: AsyncRuntime>(status: &tonic::Status) -> RPCError<Types<RT>> {
 
 /// Returns the error for a response that predates the peer's latest restart and may be stale.
 fn peer_restarted_error<RT: AsyncRuntime>() -> RPCError<Types<RT>> {
-    RPCError::Network(NetworkError::from_string("the peer has started again"))
+    RPCError::Network(NetworkError::from_string("the peer has restarted"))
 }
 
 fn timeout_error<RT: AsyncRuntime>(what: &str, timeout: Duration) -> RPCError<Types<RT>> {
-    RPCError::Unreachable(Unreachable::from_string(format!("no answer to {what} in {timeout:?}")))
+    RPCError::Unreachable(Unreachable::from_string(format!(
+        "no response to {what} within {timeout:?}"
+    )))
 }
 
 fn malformed<RT: AsyncRuntime>(error: &crate::raft::stored::Malformed) -> RPCError<Types<RT>> {
@@ -354,7 +358,7 @@ fn malformed<RT: AsyncRuntime>(error: &crate::raft::stored::Malformed) -> RPCErr
 }
 
 fn unreadable(error: impl std::fmt::Display) -> tonic::Status {
-    tracing::error!(%error, "cannot read the snapshot to be sent");
+    tracing::error!(%error, "failed to read snapshot for transfer");
     tonic::Status::unavailable(error.to_string())
 }
 
@@ -377,7 +381,7 @@ async fn send_snapshot<RT: AsyncRuntime>(
     match peer.install_snapshot(request(0)).await {
         Err(status) => match Part::read(status.metadata()) {
             Some(has) if has.checksum == checksum => {
-                tracing::info!(from = has.from, "the peer has the beginning of this snapshot");
+                tracing::info!(from = has.from, "resuming snapshot transfer to peer");
                 peer.install_snapshot(request(has.from)).await
             }
             _ => Err(status),
@@ -410,7 +414,9 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
                 Ok(AppendEntriesResponse::HigherVote(vote))
             }
             Some(Err(error)) => Err(error),
-            None => Err(RPCError::Network(NetworkError::from_string("no answer to an append"))),
+            None => {
+                Err(RPCError::Network(NetworkError::from_string("no response to append request")))
+            }
         }
     }
 
@@ -551,7 +557,7 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
             }
         };
         let follows = response.vote.map(vote_from_stored).ok_or_else(|| {
-            let error = NetworkError::from_string("the answer to a snapshot names no vote");
+            let error = NetworkError::from_string("the snapshot response has no vote");
             StreamingError::Network(error)
         })?;
         Ok(SnapshotResponse::new(follows))
@@ -566,7 +572,7 @@ impl<RT: AsyncRuntime> RaftNetworkV2<Types<RT>> for PeerClient<RT> {
         let mut peer = grpc(self.channels.urgent.clone());
         let call = peer.transfer_leader(convert::transfer_to_wire(request.clone()));
         let response = RT::timeout(timeout, call).await;
-        let response = response.map_err(|_| timeout_error("a transfer of leadership", timeout))?;
+        let response = response.map_err(|_| timeout_error("a leadership transfer", timeout))?;
         let response = response.map_err(|status| rpc_error(&status))?.into_inner();
         Ok(convert::transfer_response_from_wire(&request, response))
     }

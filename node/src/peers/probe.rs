@@ -233,7 +233,7 @@ impl PeerProbes {
                     && this.lines.take_outage_notice(node)
                 {
                     let (address, why) = (&member.address, status.message());
-                    tracing::warn!(node, address, why, "this peer does not answer");
+                    tracing::warn!(node, address, why, "peer is unreachable");
                 }
                 let answer = answer.ok()?;
                 let start = boot_number_in(answer.metadata());

@@ -208,7 +208,7 @@ impl Past {
             let lacked = known.went_back == Some(RollbackState::MissingEntries);
             known = known.at(own.last_log_id);
             if lacked && known.went_back == Some(RollbackState::CaughtUp) {
-                tracing::warn!("this node has caught up with what its disk had lost");
+                tracing::warn!("node has caught up after disk rollback");
             }
             *self.known() = known;
         }
@@ -219,16 +219,17 @@ impl Past {
 fn log_rollback(had: Option<LogId>, has: Option<LogId>, decides_alone: bool) {
     let remedy = match decides_alone {
         true => {
-            "Nobody else votes, so nobody can send them, and nobody leads: recover the cluster on the node \
-             that has them"
+            "This node is the only voter, so there is no leader to resend them: recover the \
+             cluster on the node that has them"
         }
-        false => "It gets them from the others, and counts as lost until then",
+        false => "The node will fetch them from its peers, and counts as lost until then",
     };
     tracing::error!(
         ?had,
         ?has,
-        "the disk of this node went back: it has lost entries that it had acknowledged. {remedy}. Look for \
-         the cause: was this machine restored, or did its disk lose writes in a power cut?"
+        "disk rollback detected: this node has lost log entries that it had acknowledged. \
+         {remedy}. Check whether this machine was restored from an image, or its disk lost \
+         writes in a power cut"
     );
 }
 

@@ -63,7 +63,7 @@ fn ranges(ranges: &[Range]) -> String {
 fn facts(report: &Report) -> Vec<(&'static str, String)> {
     let mut facts = Vec::new();
     let mut fact = |name: &'static str, value: String| facts.push((fixed(name), value));
-    fact("folder", report.folder.clone());
+    fact("directory", report.folder.clone());
     if let (Some(node), Some(site), Some(cluster)) = (report.node, &report.site, &report.cluster) {
         let name = report.name.as_deref().unwrap_or_default();
         fact("node", tr!("check-node-summary", node, site, cluster, name));
@@ -116,7 +116,7 @@ fn facts(report: &Report) -> Vec<(&'static str, String)> {
     }
     let key =
         if report.authority { tr!("check-ca-key-present") } else { tr!("check-ca-key-absent") };
-    fact("authority", key.to_owned());
+    fact("CA", key.to_owned());
     facts
 }
 

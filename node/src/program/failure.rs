@@ -72,9 +72,9 @@ impl Failure {
     pub(super) fn panicked() -> Self {
         Explanation::new(
             "E-FAULT",
-            "the node ends",
-            "a fault of the program, told above",
-            "start it again; report what is told above",
+            "the node is shutting down",
+            "internal error (see above)",
+            "restart the node, and report the error above as a bug",
         )
         .into()
     }
@@ -84,7 +84,7 @@ impl Failure {
         let (code, remedy) = match error.kind() {
             ErrorKind::AddrInUse => (
                 "E-LISTEN-IN-USE",
-                "stop the program that has it (`ss -ltnp` shows which), or change `listen` in \
+                "stop the process that uses the address (see `ss -ltnp`), or change `listen` in \
                  node.toml",
             ),
             ErrorKind::AddrNotAvailable => (
@@ -92,11 +92,9 @@ impl Failure {
                 "set `listen` in node.toml to an address of this machine, or to 0.0.0.0:PORT",
             ),
             ErrorKind::PermissionDenied => {
-                ("E-LISTEN-FORBIDDEN", "set `listen` in node.toml to a port of 1024 or more")
+                ("E-LISTEN-FORBIDDEN", "set `listen` in node.toml to port 1024 or higher")
             }
-            _ => {
-                ("E-LISTEN", "check `listen` in node.toml, and that its host name can be resolved")
-            }
+            _ => ("E-LISTEN", "check `listen` in node.toml, and that its host name resolves"),
         };
         let what = tr!("node-listen-failed", address);
         Explanation::new(code, what, error.to_string(), remedy).into()
@@ -108,8 +106,8 @@ impl Failure {
             "E-NODE-ENDED",
             "the node cannot continue",
             why,
-            "do what it says above; if the disk is full or has failed, make room or repair it; then \
-             start the node again, and report it if it stays so",
+            "follow any instructions above; if the disk is full or faulty, free space or repair \
+             it; then restart the node, and report a bug if the error persists",
         )
         .into()
     }
@@ -120,7 +118,7 @@ impl Failure {
             "E-SYSTEM",
             "the node cannot start",
             error.to_string(),
-            "check the limits of this user: threads, open files, memory",
+            "check this user's resource limits: threads, open files, memory",
         )
         .into()
     }

@@ -24,7 +24,7 @@ pub(super) fn reopen_log_on_hangup() -> io::Result<()> {
             match reopen_log(&path) {
                 Ok(()) => tracing::info!(path = %path.display(), "log file reopened"),
                 Err(error) => {
-                    tracing::warn!(path = %path.display(), %error, "reopening the log file failed")
+                    tracing::warn!(path = %path.display(), %error, "failed to reopen log file")
                 }
             }
         }
@@ -52,7 +52,7 @@ pub(super) async fn reload_certificates(mut hangup: Signal, folder: PathBuf, own
         match tokio::task::spawn_blocking(reload).await {
             Ok(Ok(())) => tracing::info!("certificates reloaded"),
             Ok(Err(error)) => {
-                tracing::error!(%error, "certificate reload failed; the current ones stay in use");
+                tracing::error!(%error, "certificate reload failed; keeping the current certificates");
             }
             // The runtime is shutting down.
             Err(_) => return,

@@ -30,8 +30,8 @@ pub(super) fn address(listen: &str, address: Option<&String>) -> Result<String, 
         None if is_unspecified(listen) => Err(Explanation::new(
             "E-ADDRESS-UNSPECIFIED",
             tr!("init-address-wildcard", listen),
-            "that is any address of this machine, and other machines need one of them",
-            "say where others find it: --address HOST:PORT",
+            "it is a wildcard address, and other machines need a specific one",
+            "specify the address to advertise: --address HOST:PORT",
         )
         .into()),
         None => Ok(listen.to_owned()),

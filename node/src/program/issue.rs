@@ -27,9 +27,9 @@ pub(super) fn try_issue(arguments: &IssueArguments) -> Result<(), Failure> {
         // The existing identity may be in use.
         return Err(Explanation::new(
             "E-IDENTITY-EXISTS",
-            "the identity was not issued",
-            format!("{} is there already", out.display()),
-            "give another file, or move that one away",
+            "cannot issue the identity",
+            format!("{} already exists", out.display()),
+            "choose another file name, or move the existing file",
         )
         .into());
     }

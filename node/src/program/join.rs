@@ -89,8 +89,8 @@ fn try_join(arguments: &JoinArguments) -> Result<(), Failure> {
         if setup.identity.cluster() != token.cluster {
             return Err(JoinError::Folder {
                 path: data.clone(),
-                what: "the node in it is of another cluster than the token",
-                remedy: "name another folder",
+                what: "it holds a node of a different cluster from the token's",
+                remedy: "choose another directory",
             }
             .into());
         }

@@ -30,7 +30,7 @@ use super::{LogFormat, RunOptions};
 /// Capacity of the buffer, in lines. An incident produces a few hundred lines per second.
 const BUFFER_LINES_MAX: usize = 8_192;
 /// The message that reports dropped lines.
-const MISSING: &str = "lines are missing here: nobody read the log in time";
+const MISSING: &str = "log lines dropped: the log reader was too slow";
 /// Maximum time to wait for the final flush. On a busy disk, writing a line can take seconds.
 const FLUSH_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -52,8 +52,8 @@ pub(super) fn start_logging(options: &RunOptions) -> Result<(), Failure> {
             "E-LOG-FILTER",
             tr!("log-filter-invalid", text = options.log),
             error.to_string(),
-            "use a level (error, warn, info, debug, trace), or module=level, with commas between \
-             them",
+            "use a comma-separated list of levels (error, warn, info, debug, trace) or \
+             module=level pairs",
         )
     })?;
     let (writer, thread) = spawn_log_writer(io::stderr(), options.log_format, BUFFER_LINES_MAX);
@@ -69,7 +69,7 @@ pub(super) fn start_logging(options: &RunOptions) -> Result<(), Failure> {
         LogFormat::Json => log.with(lines.json()).init(),
     }
     if options.log.contains('[') {
-        tracing::warn!("filters by spans, in brackets, have no effect");
+        tracing::warn!("span filters (in brackets) are not supported and have no effect");
     }
     Ok(())
 }

@@ -45,39 +45,40 @@ pub use json_output::json_error;
 pub use name::{ALONE, is_standalone};
 pub use run::{end_foreground, run_in_foreground};
 
-/// A node of Quorumcall, a distributed contact centre.
+/// A node of Quorumcall, the distributed contact centre.
 #[derive(Parser)]
 #[command(name = "quorumcall-node", version = version())]
 pub struct Arguments {
-    /// The language for people: en, uk or ru. Default: that of the locale at a terminal, and English in
-    /// files and pipes
+    /// Language of human-readable output: en, uk or ru. Default: the locale's language on a
+    /// terminal, English in files and pipes
     // The language is read from the raw arguments, so that parse errors are localised too.
     #[arg(long = "lang", global = true, value_name = "CODE", value_parser = parse_language)]
     pub language: Option<Language>,
-    /// What to do.
+    /// Subcommand to run.
     #[command(subcommand)]
     pub command: Command,
 }
 
-/// What to do.
+/// Subcommand to run.
 #[derive(Subcommand)]
 pub enum Command {
-    /// Founds a cluster with one node, to which others join
+    /// Create a single-node cluster that other nodes can join
     Init(InitArguments),
-    /// Joins a cluster, and runs the node in the foreground, until SIGTERM or Ctrl-C
+    /// Join a cluster and run the node in the foreground until SIGTERM or Ctrl-C
     Join(JoinArguments),
-    /// Founds a cluster with several nodes at once: makes its keys, and a folder for each node
+    /// Bootstrap a multi-node cluster: generate its keys and a data directory for each node
     #[command(alias = "found")]
     Bootstrap(FoundArguments),
-    /// Issues an identity to a front end, a desktop or an operator, or to a node whose own has expired
+    /// Issue an identity to an ingress, a desktop, an operator, or a node whose identity has
+    /// expired
     Issue(IssueArguments),
-    /// Runs a node in the foreground, until SIGTERM or Ctrl-C
+    /// Run a node in the foreground until SIGTERM or Ctrl-C
     Run(RunArguments),
-    /// Checks a node's folder, every byte of it, and changes nothing
+    /// Verify a node's entire data directory without modifying it
     Check(CheckArguments),
-    /// Restarts a cluster whose majority is gone for good, with this node alone
+    /// Recover a cluster from this node alone after permanent loss of quorum
     Recover(RecoverArguments),
-    /// Starts a cluster again from a backup, with one new node
+    /// Restore a cluster from a backup onto one new node
     Restore(RestoreArguments),
 }
 
@@ -113,176 +114,180 @@ pub fn main(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
     }
 }
 
-/// What to restore, and where.
+/// Backup to restore and settings of the new node.
 #[derive(Args)]
 pub struct RestoreArguments {
-    /// The backup, as `quorumcall snapshot save` wrote it
+    /// Backup file written by `quorumcall snapshot save`
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
-    /// The new node's city: a-z, 0-9, `.`, `_` and `-`, at most 63
+    /// Site of the new node: up to 63 characters from a-z, 0-9, `.`, `_` and `-`
     #[arg(long, value_name = "SITE", value_parser = site)]
     pub site: SiteId,
-    /// Address on which the node accepts connections
+    /// Address to listen on
     #[arg(long, value_name = "HOST:PORT", value_parser = listen)]
     pub listen: String,
-    /// The node's folder; empty, or not there yet. Repeated, the command starts over
+    /// Data directory, empty or not yet created. Rerunning the command starts over
     #[arg(long, value_name = "DIR")]
     pub data: PathBuf,
-    /// Address at which others reach the node. Default: where it listens, unless that is all
-    /// addresses of the machine
+    /// Address advertised to other nodes and clients. Default: the listen address, unless it is a
+    /// wildcard
     #[arg(long, value_name = "HOST:PORT", value_parser = others)]
     pub address: Option<String>,
-    /// How far apart the cities are: round trips of up to 5, 20 or 80 ms. Use the one in the old
-    /// node.toml, because the backup does not have it
+    /// Timing profile for the latency between sites: round trips of up to 5, 20 or 80 ms. The
+    /// backup does not include it, so use the value from the old node.toml
     #[arg(long, value_name = "city|metro|wan", value_parser = profile)]
     pub profile: Profile,
-    /// A file whose first line is the passphrase of the authority's key, or of an encrypted backup; `-` reads standard input
+    /// File whose first line is the passphrase of the CA key or of an encrypted backup; `-` reads
+    /// standard input
     #[arg(long, value_name = "FILE")]
     pub passphrase_file: Option<PathBuf>,
-    /// The cluster's authority with its key, if it was kept elsewhere: ca.pem or an authority.pem
+    /// The cluster's CA certificate and key, if stored outside the backup: ca.pem or an
+    /// authority.pem
     #[arg(long, value_name = "FILE")]
     pub authority: Option<PathBuf>,
-    /// Makes a new authority although the backup has one: everybody needs a new identity
+    /// Create a new CA even if the backup contains one. All identities must then be reissued
     #[arg(long, conflicts_with = "authority")]
     pub new_authority: bool,
-    /// The owner of the first identity of a new authority. Default: the first admin by name
+    /// Owner of the first identity issued by a new CA. Default: the first admin in alphabetical
+    /// order
     #[arg(long, value_name = "NAME", value_parser = person)]
     pub admin: Option<PrincipalId>,
-    /// The list of erased customers, as `quorumcall customer erased` wrote it last: the backup may be older. /dev/null
-    /// if nobody was erased. Without it you are asked, if you type the command yourself
+    /// Latest list of erased customers from `quorumcall customer erased`, as the backup may predate
+    /// some erasures. Use /dev/null if there are none. Prompted for if omitted in an interactive
+    /// session
     #[arg(long, value_name = "FILE")]
     pub erased: Option<PathBuf>,
-    /// Why, for the audit trail: 1 to 200 bytes
+    /// Reason to record in the audit log: 1 to 200 bytes
     #[arg(long, value_name = "TEXT", value_parser = label)]
     pub reason: Option<Label>,
 }
 
-/// Which folder to look at.
+/// Arguments of `check`.
 #[derive(Args)]
 pub struct CheckArguments {
-    /// The node's folder; the node must not run
+    /// Data directory of a stopped node
     #[arg(long, value_name = "DIR")]
     pub data: PathBuf,
-    /// How to print what was found
+    /// Output format
     #[arg(short, long, value_enum, default_value = "table")]
     pub output: Output,
 }
 
-/// How to print something.
+/// Output format.
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum Output {
-    /// For people.
+    /// Human-readable text.
     Table,
-    /// For programs; fields are stable.
+    /// Machine-readable JSON with stable fields.
     Json,
 }
 
-/// The node with which a cluster starts again.
+/// Arguments of `recover`.
 #[derive(Args)]
 pub struct RecoverArguments {
-    /// The node's folder; the node must not run
+    /// Data directory of a stopped node
     #[arg(long, value_name = "DIR")]
     pub data: PathBuf,
-    /// Another survivor: its folder, or what `check -o json` printed for it; repeatable
+    /// Another surviving node: its data directory, or its `check -o json` output; repeatable
     #[arg(long, value_name = "DIR|FILE")]
     pub survivor: Vec<PathBuf>,
-    /// Does it. Without this the plan is shown, and nothing is changed
+    /// Perform the recovery. Without this flag, only the plan is shown
     #[arg(long, requires = "reason")]
     pub yes: bool,
-    /// Why, for the audit trail: 1 to 200 bytes
+    /// Reason to record in the audit log: 1 to 200 bytes
     #[arg(long, value_name = "TEXT", value_parser = label)]
     pub reason: Option<Label>,
 }
 
-/// How to found a cluster with one node.
+/// Arguments of `init`.
 #[derive(Args)]
 pub struct InitArguments {
-    /// The cluster's name, as people see it
+    /// Display name of the cluster
     #[arg(long, value_name = "NAME", value_parser = label)]
     pub cluster: Label,
-    /// The node's city: a-z, 0-9, `.`, `_` and `-`, at most 63
+    /// Site of the node: up to 63 characters from a-z, 0-9, `.`, `_` and `-`
     #[arg(long, value_name = "SITE", value_parser = site)]
     pub site: SiteId,
-    /// Address on which the node accepts connections
+    /// Address to listen on
     #[arg(long, value_name = "HOST:PORT", value_parser = listen)]
     pub listen: String,
-    /// The node's folder; empty, or not there yet
+    /// Data directory, empty or not yet created
     #[arg(long, value_name = "DIR")]
     pub data: PathBuf,
-    /// Address at which others reach the node. Default: where it listens, unless that is all
-    /// addresses of the machine
+    /// Address advertised to other nodes and clients. Default: the listen address, unless it is a
+    /// wildcard
     #[arg(long, value_name = "HOST:PORT", value_parser = others)]
     pub address: Option<String>,
-    /// The first operator's name
+    /// Name of the first operator
     #[arg(long, value_name = "NAME", value_parser = person, default_value = "operator")]
     pub admin: PrincipalId,
-    /// How far apart the cities will be: round trips of up to 5, 20 or 80 ms
+    /// Timing profile for the latency between sites: round trips of up to 5, 20 or 80 ms
     #[arg(long, value_name = "city|metro|wan", value_parser = profile, default_value = "metro")]
     pub profile: Profile,
-    /// Clients move the cluster's time: for replays and tests
+    /// Let clients control the cluster's clock, for replays and tests
     #[arg(long)]
     pub replay: bool,
 }
 
-/// How to join a cluster.
+/// Arguments of `join`.
 #[derive(Args)]
 pub struct JoinArguments {
-    /// What `quorumcall cluster join-token` printed; `@FILE` reads it from a file, `-` from standard
+    /// Token from `quorumcall cluster join-token`; `@FILE` reads it from a file, `-` from standard
     /// input
     #[arg(long, value_name = "TOKEN")]
     pub token: String,
-    /// Address on which the node accepts connections
+    /// Address to listen on
     #[arg(long, value_name = "HOST:PORT", value_parser = others)]
     pub listen: String,
-    /// The node's folder; empty, or not there yet. Repeated, the command continues where it stopped
+    /// Data directory, empty or not yet created. Rerunning the command resumes the join
     #[arg(long, value_name = "DIR")]
     pub data: PathBuf,
-    /// Address at which others reach the node. Default: where it listens, unless that is all
-    /// addresses of the machine
+    /// Address advertised to other nodes and clients. Default: the listen address, unless it is a
+    /// wildcard
     #[arg(long, value_name = "HOST:PORT", value_parser = others)]
     pub address: Option<String>,
-    /// Only makes the folder; `run` starts the node
+    /// Only create the data directory; start the node later with `run`
     #[arg(long)]
     pub no_run: bool,
-    /// How to run
+    /// Runtime options
     #[command(flatten)]
     pub run: RunOptions,
 }
 
-/// How to found a cluster with several nodes.
+/// Arguments of `bootstrap`.
 #[derive(Args)]
 pub struct FoundArguments {
-    /// The plan: name, first operator, nodes
+    /// Plan file with the cluster's name, first operator and nodes
     #[arg(long, value_name = "FILE")]
     pub plan: PathBuf,
-    /// Where the folders go; empty, or not there yet
+    /// Output directory for the nodes' data directories, empty or not yet created
     #[arg(long, value_name = "DIR")]
     pub out: PathBuf,
 }
 
-/// To whom to issue an identity.
+/// Arguments of `issue`.
 #[derive(Args)]
 pub struct IssueArguments {
-    /// The cluster's authority: `ca.pem` that `found` wrote, or `authority.pem` of a voter
+    /// The cluster's CA file: the `ca.pem` written by `bootstrap`, or a voter's `authority.pem`
     #[arg(long, value_name = "FILE")]
     pub authority: PathBuf,
-    /// The owner's name: a-z, 0-9, `.`, `_` and `-`, at most 63. Permissions are set in the
-    /// cluster, not here
+    /// Name of the principal: up to 63 characters from a-z, 0-9, `.`, `_` and `-`. Permissions are
+    /// set in the cluster, not in the identity
     #[arg(long, value_name = "NAME", value_parser = principal)]
     #[arg(required_unless_present = "node")]
     pub principal: Option<PrincipalId>,
-    /// The number of a node whose certificate ended while it was off
+    /// ID of a node whose certificate expired while it was down
     #[arg(long, value_name = "NUMBER", value_parser = value_parser!(u64).range(1..))]
     #[arg(conflicts_with_all = ["principal", "endpoints"])]
     pub node: Option<u64>,
-    /// For the node's clients that do not know Ed25519: `node-p256.identity`. Nodes make it themselves unless
-    /// the authority's key is kept elsewhere
+    /// Issue `node-p256.identity`, for clients of the node that do not support Ed25519. Nodes
+    /// generate it themselves unless the CA key is stored elsewhere
     #[arg(long, requires = "node")]
     pub p256: bool,
-    /// Where a node listens, for the identity's holder to find it; repeatable
+    /// Node address to embed in the identity; repeatable
     #[arg(long = "endpoint", value_name = "HOST:PORT")]
     pub endpoints: Vec<String>,
-    /// The file; must not exist yet
+    /// Output file; must not exist
     #[arg(long, value_name = "FILE")]
     pub out: PathBuf,
 }
@@ -293,7 +298,7 @@ fn principal(text: &str) -> Result<PrincipalId, String> {
 
 fn person(text: &str) -> Result<PrincipalId, String> {
     match text.starts_with("node-") {
-        true => Err("node-NUMBER is the name of a node".to_owned()),
+        true => Err("names of the form node-NUMBER are reserved for nodes".to_owned()),
         false => principal(text),
     }
 }
@@ -308,7 +313,7 @@ fn label(text: &str) -> Result<Label, String> {
 
 fn profile(text: &str) -> Result<Profile, String> {
     let found = Profile::ALL.into_iter().find(|profile| profile.word() == text);
-    found.ok_or_else(|| "it is city, metro or wan".to_owned())
+    found.ok_or_else(|| "expected city, metro or wan".to_owned())
 }
 
 fn listen(text: &str) -> Result<String, String> {
@@ -322,32 +327,33 @@ fn others(text: &str) -> Result<String, String> {
 fn address(text: &str, port_zero: bool) -> Result<String, String> {
     match is_address(text, port_zero) {
         true => Ok(text.to_owned()),
-        false => Err("write it as kyiv-1.example:7400, 10.0.0.1:7400 or [fd00::1]:7400".to_owned()),
+        false => {
+            Err("use the form kyiv-1.example:7400, 10.0.0.1:7400 or [fd00::1]:7400".to_owned())
+        }
     }
 }
 
-/// How to run a node.
+/// Arguments of `run`.
 #[derive(Args)]
 pub struct RunArguments {
-    /// The node's folder, with node.toml, node.identity and, for a founder, founding.toml
+    /// Data directory, with node.toml, node.identity and, for a bootstrap node, founding.toml
     #[arg(long, value_name = "DIR")]
     pub data: PathBuf,
-    /// How to run
+    /// Runtime options
     #[command(flatten)]
     pub run: RunOptions,
 }
 
-/// How to run, however the node came to be.
+/// Runtime options shared by the commands that start a node.
 #[derive(Args)]
 pub struct RunOptions {
-    /// Also stops when standard input ends: for programs that start nodes, so that no node outlives
-    /// the one that started it
+    /// Also stop when standard input closes, so that the node does not outlive its parent process
     #[arg(long)]
     pub stop_at_end_of_input: bool,
-    /// How log lines are written, on standard error
+    /// Format of the log on standard error
     #[arg(long, value_enum, default_value = "text")]
     pub log_format: LogFormat,
-    /// What is logged, such as `info` or `node=debug,openraft=warn`
+    /// Log filter, such as `info` or `node=debug,openraft=warn`
     #[arg(
         long,
         value_name = "FILTER",
@@ -357,11 +363,11 @@ pub struct RunOptions {
     pub log: String,
 }
 
-/// How log lines are written.
+/// Log format.
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum LogFormat {
-    /// For people.
+    /// Human-readable text.
     Text,
-    /// One JSON object a line.
+    /// One JSON object per line.
     Json,
 }

@@ -16,7 +16,7 @@ pub fn check_owner(data: &Path) -> Result<(), Failure> {
     Err(Explanation::new(
         "E-FOLDER-OWNER",
         tr!("node-directory-other-owner", file = data.display()),
-        "it belongs to another user, whose node could not read what you would leave there",
+        "the directory belongs to another user, whose node could not read files that you create",
         "run the same command as that user; for the service: `runuser -u quorumcall -- …`",
     )
     .into())

@@ -81,7 +81,7 @@ fn print_recovered(data: &Path, done: &recovery::Recovered) {
     detail(tr!("recover-revocations-lost"));
     command(tr!("recover-revoke-again"));
     detail(tr!("recover-rejoin-others"));
-    command("quorumcall cluster join-token --site CITY --role voter");
+    command("quorumcall cluster join-token --site SITE --role voter");
     command("quorumcall-node join --token TOKEN --listen HOST:PORT --data DIR");
 }
 

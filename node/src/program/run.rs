@@ -73,13 +73,15 @@ pub(super) fn load(data: &Path) -> Result<Setup, Failure> {
     if let Err(error) = folder::close(data)
         && error.kind() != io::ErrorKind::NotFound
     {
-        tracing::warn!(%error, "the data folder may be open to other users of this machine");
+        tracing::warn!(%error, "the data directory may be accessible to other users");
     }
     // An unreadable identity is reported below.
     if let Ok(identity) = Identity::load(&data.join(IDENTITY_FILE))
         && renew_at_start(&FileSecretStore::new(data), &identity, now_ms)?.is_some()
     {
-        tracing::warn!("the certificate of this node was not valid by its clock: it was renewed");
+        tracing::warn!(
+            "renewed the node certificate, which was not valid according to the local clock"
+        );
     }
     Ok(Setup::load(data, now_ms)?)
 }
@@ -134,7 +136,7 @@ pub(super) async fn serve<B: Future<Output = ()> + Send + 'static>(
     let beside = tokio::spawn(beside(daemon.node().clone()));
     let failed = match select(pin!(stop), pin!(daemon.node().failed())).await {
         Either::Left((why, _)) => {
-            info!(why, "the node stops");
+            info!(why, "node shutting down");
             None
         }
         Either::Right((why, _)) => Some(why),
@@ -179,7 +181,7 @@ pub fn run_in_foreground<T, F: Future<Output = T>>(
             let stop = stop.map_err(|error| Failure::system(&error))?;
             let stop = async move {
                 let why = stop.await;
-                info!(why, "told to stop");
+                info!(why, "shutdown requested");
             };
             Ok(work(Box::pin(stop)).await)
         })
@@ -208,7 +210,7 @@ pub(super) fn shutdown_signal(
                 true => wait_for_stdin_eof().await,
                 false => std::future::pending().await,
             }
-            "the end of standard input"
+            "end of standard input"
         });
         let signalled = pin!(async { select(terminated, interrupted).await.factor_first().0 });
         select(signalled, input_ended).await.factor_first().0
@@ -230,7 +232,7 @@ async fn wait_for_stdin_eof() {
             let _ = input.await;
         }
         Err(error) => {
-            tracing::warn!(%error, "the end of standard input will not be noticed");
+            tracing::warn!(%error, "failed to watch standard input; the node will not stop when it closes");
             std::future::pending().await
         }
     }

@@ -13,7 +13,7 @@ use super::types::{
 
 /// An error returned when bytes do not decode to a valid value.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("not a proper {what}")]
+#[error("malformed {what}")]
 pub struct Malformed {
     pub what: &'static str,
 }

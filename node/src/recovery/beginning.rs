@@ -199,6 +199,6 @@ async fn blocking<T: Send + 'static>(
 ) -> Result<T, StorageError> {
     match TokioRuntime::spawn_blocking(work).await {
         Ok(result) => result,
-        Err(error) => Err(StorageError::io("write", "the data folder")(error)),
+        Err(error) => Err(StorageError::io("write", "the data directory")(error)),
     }
 }

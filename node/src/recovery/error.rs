@@ -76,36 +76,36 @@ impl Explain for RecoveryError {
                 "E-RECOVER-FOLDER",
                 tr!("file-unusable", file = path.display()),
                 error.to_string(),
-                "look at the disk, its free space and the owner of the folder; run the same command \
-                 again: it goes on where it was",
+                "check the disk, its free space and the directory's owner; then run the same \
+                 command to resume",
             ),
             Self::Unfinished { folder } => Explanation::new(
                 "E-RECOVER-UNFINISHED",
-                "the node does not start on this folder",
+                "the node cannot start from this data directory",
                 tr!("recover-unfinished-cause", file = folder.display()),
-                "run the same `quorumcall-node recover … --yes` again: it finishes what was begun",
+                "run the same `quorumcall-node recover … --yes` command to complete it",
             ),
             Self::UnreliableData { folder, finding } => Explanation::new(
                 "E-RECOVER-DOUBTFUL",
                 tr!("recover-directory-damaged", file = folder),
                 format!("{} ({}): {}", finding.part, finding.code, finding.why),
-                "recover from another survivor's folder, or restore a backup",
+                "recover from another surviving node's data directory, or restore a backup",
             ),
             Self::Nothing { what } => Explanation::new(
                 "E-RECOVER-NOTHING",
-                "there is nothing to recover the cluster from",
+                "no data to recover the cluster from",
                 what.clone(),
-                "name the folder of a node that was a member; or restore a backup",
+                "specify the data directory of a cluster member, or restore a backup",
             ),
             Self::Inconsistent { what } => Explanation::new(
                 "E-RECOVER-UNSUITABLE",
-                "the cluster does not start again",
+                "cannot recover the cluster",
                 what.clone(),
-                "correct that, and try again: nothing was changed",
+                "fix the problem and try again: nothing was changed",
             ),
             Self::Behind { own, node, other } => Explanation::new(
                 "E-RECOVER-BEHIND",
-                "another survivor has more",
+                "another surviving node has a more recent log",
                 tr!(
                     "recover-behind-cause",
                     node,
@@ -116,15 +116,15 @@ impl Explain for RecoveryError {
             ),
             Self::Quorum { nodes, voters } => Explanation::new(
                 "E-RECOVER-QUORUM",
-                "those who are left can decide",
+                "the surviving nodes still form a quorum",
                 tr!("recover-has-quorum-cause", text = format!("{nodes:?}"), voters),
-                "start them: they elect a leader, and nothing is lost",
+                "start them: they will elect a leader without data loss",
             ),
             Self::Survivor { path, what } => Explanation::new(
                 "E-RECOVER-SURVIVOR",
                 tr!("recover-report-invalid", file = path.display()),
                 what.clone(),
-                "name a node's folder, or what `quorumcall-node check -o json` printed for one",
+                "specify a node's data directory, or its `quorumcall-node check -o json` output",
             ),
         }
     }

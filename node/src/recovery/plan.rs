@@ -54,9 +54,9 @@ impl Plan {
             return Err(RecoveryError::UnreliableData { folder, finding });
         }
         let nothing = |what: &str| RecoveryError::Nothing { what: what.to_owned() };
-        let node = own.node.ok_or_else(|| nothing("the folder has no marker"))?;
+        let node = own.node.ok_or_else(|| nothing("the data directory has no marker file"))?;
         let site = own.site.clone().unwrap_or_default();
-        let last = own.last().ok_or_else(|| nothing("its log has nothing yet"))?;
+        let last = own.last().ok_or_else(|| nothing("the node's log is empty"))?;
         if own.name.is_none() {
             return Err(nothing("the cluster was never initialised"));
         }
@@ -76,7 +76,7 @@ impl Plan {
                 return Err(RecoveryError::Behind { own, node, other: theirs });
             }
             if survivors.contains(&standing.node) {
-                let what = format!("node {} is named twice", standing.node);
+                let what = format!("node {} is specified twice", standing.node);
                 return Err(RecoveryError::Inconsistent { what });
             }
             terms.extend(other.vote.map(|vote| vote.term));

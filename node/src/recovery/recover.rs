@@ -40,11 +40,14 @@ pub async fn recover(
 ) -> Result<Recovered, RecoveryError> {
     let data = survey.data.clone();
     let nothing = |what: &str| RecoveryError::Nothing { what: what.to_owned() };
-    let marker = survey.marker.clone().ok_or_else(|| nothing("the folder has no marker"))?;
-    let config = survey.config.as_ref().ok_or_else(|| nothing("the folder has no node.toml"))?;
+    let marker =
+        survey.marker.clone().ok_or_else(|| nothing("the data directory has no marker file"))?;
+    let config =
+        survey.config.as_ref().ok_or_else(|| nothing("the data directory has no node.toml"))?;
     let address = config.address.clone();
-    let replay = survey.replay.as_mut().ok_or_else(|| nothing("its log cannot be applied"))?;
-    let at = replay.applied().ok_or_else(|| nothing("its log has nothing yet"))?;
+    let replay =
+        survey.replay.as_mut().ok_or_else(|| nothing("the node's log cannot be replayed"))?;
+    let at = replay.applied().ok_or_else(|| nothing("the node's log is empty"))?;
 
     let new = swap::begin(&data)?;
     write_records(replay, &data, &new)?;

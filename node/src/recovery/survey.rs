@@ -64,7 +64,7 @@ pub fn survey(folder: &Path, now_ms: u64) -> Result<DirInspection, StorageError>
             && (config.node.0, config.site.as_str()) != (*node, site.as_str())
         {
             let what = format!(
-                "it says node {node} at {site}, node.toml node {} at {}",
+                "the marker is for node {node} at {site}, but node.toml is for node {} at {}",
                 config.node.0, config.site
             );
             let other = StorageError::ForeignMarker { file: "marker".into(), what };
@@ -178,9 +178,10 @@ fn replay(
             let index = entry.log_id.index;
             let cannot = Explanation::new(
                 "E-CHECK-STATE",
-                "the log cannot be applied",
+                "the log cannot be replayed",
                 format!("at entry {index}: {halt}"),
-                "this node would stop there; do what it says, or let the node join the cluster anew",
+                "the node would halt at that entry; follow the instructions above, or rejoin it \
+                 to the cluster as a new node",
             );
             findings.0.push(Finding::new("state", cannot, true));
             return Ok(None);
@@ -190,12 +191,12 @@ fn replay(
     if reaches < log.last.map(|id| id.index) {
         let missing = Explanation::new(
             "E-CHECK-STATE",
-            "the log cannot be applied",
+            "the log cannot be replayed",
             format!(
-                "the log is purged beyond what the snapshots have: they end at {}",
+                "the log was purged beyond the snapshots, which end at {}",
                 reaches.map_or("nothing".to_owned(), |index| format!("entry {index}"))
             ),
-            "keep a copy of the folder, and let the node join the cluster anew",
+            "keep a copy of the data directory, and rejoin the cluster as a new node",
         );
         findings.0.push(Finding::new("state", missing, true));
         return Ok(None);
@@ -257,9 +258,11 @@ fn inspect_records(
             "E-CHECK-RECORDS",
             "records are missing",
             format!(
-                "the snapshot ends at entry {to}, the records of entries {from} to {to} are not here"
+                "the snapshot ends at entry {to}, but the records of entries {from} to {to} are \
+                 missing"
             ),
-            "start the node: it fetches them from a peer; if nobody has them, only a backup does",
+            "start the node to fetch them from a peer; if no peer has them, they exist only in \
+             backups",
         );
         findings.0.push(Finding::new("records", behind, false));
     }
@@ -285,9 +288,9 @@ fn inspect_secrets(
         {
             let soon = Explanation::new(
                 "E-CHECK-CERTIFICATE",
-                "the node's certificate runs out soon",
-                format!("it is good for {} more days", (expires - now_ms / 1_000) / 86_400),
-                "see that the node gets a new one before that",
+                "the node's certificate expires soon",
+                format!("it expires in {} days", (expires - now_ms / 1_000) / 86_400),
+                "renew the node's certificate before it expires",
             );
             findings.0.push(Finding::new("identity", soon, false));
         }
@@ -296,7 +299,8 @@ fn inspect_secrets(
                 != (marker.cluster, Some(marker.node))
         {
             let what = format!(
-                "it is of node {} of cluster {:032x}, node.identity is {}'s of cluster {}",
+                "the marker is for node {} of cluster {:032x}, but node.identity is for {} of \
+                 cluster {}",
                 marker.node,
                 marker.cluster,
                 identity.principal(),
@@ -314,7 +318,7 @@ fn inspect_secrets(
     if let (Some(authority), Some(marker)) = (&authority, marker)
         && authority.cluster().0 != marker.cluster
     {
-        let what = format!("authority.pem is of cluster {}", authority.cluster());
+        let what = format!("authority.pem belongs to cluster {}", authority.cluster());
         let other = StorageError::ForeignMarker { file: "marker".into(), what };
         findings.0.push(Finding::new("authority", other.explain(), false));
     }

@@ -119,7 +119,8 @@ impl Change {
             && name.len() <= NAME_BYTES_MAX
             && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
         if !is_name {
-            let error = io::Error::new(ErrorKind::InvalidData, "it does not name a folder");
+            let error =
+                io::Error::new(ErrorKind::InvalidData, "it does not contain a directory name");
             return Err(map_io_error(&ready)(error));
         }
         Ok(Self { data: data.to_owned(), aside: data.join(name) })

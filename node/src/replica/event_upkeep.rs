@@ -32,7 +32,7 @@ pub(crate) async fn keep_events<RT: AsyncRuntime>(state: State, events: Arc<Even
         match kept.await {
             Ok(Ok(())) => _ = RT::timeout(CHECK_INTERVAL, pin!(events.due())).await,
             Ok(Err(error)) => {
-                tracing::warn!(%error, "events cannot be written now; they wait in memory");
+                tracing::warn!(%error, "failed to write events; buffering them in memory");
                 RT::sleep(RETRY_DELAY).await;
             }
             // The runtime is shutting down.
@@ -74,7 +74,7 @@ pub(crate) async fn forget_events<RT: AsyncRuntime>(
                 }
             }
             Ok(Err(error)) => {
-                tracing::warn!(%error, "erased customers cannot be taken out of the events now");
+                tracing::warn!(%error, "failed to purge erased customers from events");
                 CHECK_INTERVAL
             }
             // The runtime is shutting down.

@@ -31,7 +31,7 @@ pub(crate) async fn maintain_index<RT: AsyncRuntime>(records: Arc<RecordStore>) 
                 wait_for_quiet::<RT>(&records).await;
             }
             Ok(Err(error)) => {
-                tracing::warn!(%error, "the record index cannot be tended now");
+                tracing::warn!(%error, "record index maintenance failed");
                 RT::sleep(RETRY_DELAY).await;
             }
             // The runtime is shutting down.

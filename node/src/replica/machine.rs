@@ -295,7 +295,7 @@ pub(super) fn read(snapshot: &Snapshot, rules: u32) -> Result<Inner, StorageErro
     let restored = match (restorer, refusal) {
         (Some(restorer), None) => restorer.finish(),
         (_, Some(why)) => Err(why),
-        (None, None) => unreachable!("the restorer is only given up for a refusal"),
+        (None, None) => unreachable!("the restorer is dropped only when the snapshot is rejected"),
     };
     let unknown = |version, known| StorageError::RulesUnknown { version, known };
     let centre = restored.map_err(|why| match why {

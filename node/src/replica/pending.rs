@@ -160,7 +160,7 @@ fn failure(error: std::io::Error) -> StorageError {
 }
 
 fn writer_stopped_error() -> std::io::Error {
-    std::io::Error::other("the task that writes records has ended")
+    std::io::Error::other("the record writer task has exited")
 }
 
 async fn work<RT: AsyncRuntime>(
@@ -177,7 +177,7 @@ async fn work<RT: AsyncRuntime>(
             match write::<RT>(&store, batch, is_behind).await {
                 Ok(()) => progress.written.store(to, Ordering::Release),
                 Err(error) => {
-                    tracing::error!(%error, "records could not be written: this node stops");
+                    tracing::error!(%error, "failed to write records; stopping the node");
                     progress.has_failed.store(true, Ordering::Relaxed);
                     failed = Some(error);
                 }
@@ -213,7 +213,7 @@ async fn write<RT: AsyncRuntime>(
             Err(error) => error,
         };
         let Some(pause) = pauses.next() else { return Err(error) };
-        tracing::warn!(%error, "records could not be written; it is tried again");
+        tracing::warn!(%error, "failed to write records; retrying");
         RT::sleep(pause).await;
     }
 }

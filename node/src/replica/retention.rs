@@ -46,7 +46,7 @@ pub(crate) async fn expire_records<RT: AsyncRuntime>(state: State, records: Arc<
             true => RT::Instant::now().saturating_duration_since(begun),
             false => {
                 for error in done.into_iter().filter_map(Result::err) {
-                    tracing::warn!(%error, "some records that are not to be kept cannot be taken out now");
+                    tracing::warn!(%error, "failed to purge expired or erased records");
                 }
                 CHECK_INTERVAL
             }

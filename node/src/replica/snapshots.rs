@@ -66,7 +66,7 @@ pub(crate) async fn would_lose_events<RT: AsyncRuntime>(
     let (events, last) = (events.clone(), state.last_applied());
     let loses = RT::spawn_blocking(move || {
         if let Err(error) = events.sync_next(last) {
-            tracing::warn!(%error, "no snapshot is taken until events can be written");
+            tracing::warn!(%error, "snapshots suspended until events can be written");
         }
         events.needs_log()
     });
@@ -136,7 +136,7 @@ async fn sync_events<RT: AsyncRuntime>(events: &Arc<EventStore>, last: u64) {
             }
             Ok(Ok(false)) => return,
             Ok(Err(error)) => {
-                tracing::warn!(%error, "events may not be on the disk yet; peers have them, too");
+                tracing::warn!(%error, "failed to sync events to disk; peers hold copies");
                 return;
             }
             // The runtime is shutting down.
@@ -151,7 +151,10 @@ impl<RT: AsyncRuntime> RaftSnapshotBuilder<Types<RT>> for Builder<RT> {
     async fn build_snapshot(
         &mut self,
     ) -> io::Result<openraft::alias::SnapshotOf<Types<RT>, Snapshot>> {
-        let work = self.work.take().ok_or_else(|| io::Error::other("a builder builds once"))?;
+        let work = self
+            .work
+            .take()
+            .ok_or_else(|| io::Error::other("a snapshot builder can be used only once"))?;
         let Work { frozen, meta, records, snapshots, segments, events } = work;
         segments.write_and_wait(records).await?;
         if let Some(last) = meta.last_log_id {

@@ -25,9 +25,9 @@ const LEADERS_KEPT: usize = 32;
 pub enum Halt {
     /// The replica's state has diverged from the quorum's.
     #[error(
-        "this node's state differs from the majority's since the checkpoint at log index {index} \
-         (own hash {own:032x}): it stops before it does harm. Keep its data folder for an \
-         analysis, and join the node anew with an empty one"
+        "this node's state has diverged from the majority's since the checkpoint at log index \
+         {index} (local hash {own:032x}), so the node has halted. Keep its data directory for \
+         analysis, and rejoin with an empty one"
     )]
     Diverged {
         index: u64,
@@ -36,20 +36,20 @@ pub enum Halt {
     },
     /// The cluster's feature level is not supported by this binary.
     #[error(
-        "the cluster goes by version {version} of the rules, this program knows version {known}: \
-         install the newer program on this node and start it again; it goes on from here"
+        "the cluster is at feature level {version}, but this binary supports only level {known}: \
+         upgrade this node and restart it; it will resume where it stopped"
     )]
     VersionUnknown { version: u32, known: u32 },
     /// The cluster has removed this node.
     #[error(
-        "this node was removed from the cluster, or its certificate was revoked. Its number is not \
-         used again: to bring this machine back, join anew with an empty folder"
+        "this node was removed from the cluster, or its certificate was revoked. Node IDs are \
+         never reused: to bring this machine back, rejoin with an empty data directory"
     )]
     Removed,
     /// A log entry is missing.
     #[error(
-        "the log gave entry {index} where entry {expected} should be: it has lost something. Keep \
-         its data folder for an analysis, and join the node anew with an empty one"
+        "the log has a gap: expected entry {expected}, found entry {index}. Keep the node's data \
+         directory for analysis, and rejoin with an empty one"
     )]
     OutOfOrder {
         index: u64,
@@ -57,10 +57,10 @@ pub enum Halt {
         expected: u64,
     },
     /// A task that must run for the node's lifetime has exited.
-    #[error("{task} has ended although the node goes on: this is a bug. Start the node again")]
+    #[error("{task} exited unexpectedly: this is a bug. Restart the node")]
     TaskEnded { task: &'static str },
     /// A log entry cannot be decoded.
-    #[error("log entry {index} cannot be read: {why}. Install the program that wrote it")]
+    #[error("cannot decode log entry {index}: {why}. Install the release that wrote it")]
     Unreadable { index: u64, why: String },
 }
 
@@ -292,7 +292,7 @@ impl State {
 
     /// Halts this replica and ends all watches. The last state remains readable for diagnosis.
     pub(crate) fn halt(&self, why: Halt) {
-        tracing::error!(%why, "this node must not go on");
+        tracing::error!(%why, "halting the node");
         // Keep only the first reason.
         let _ = self.shared.halt.set(why);
         self.shared.halting.notify_waiters();

@@ -29,12 +29,12 @@ pub struct Token {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Ended {
     /// The events after the token are no longer retained here, or the token is from another epoch.
-    #[error("compacted: what came after the token is gone; list again")]
+    #[error("compacted: the events after this token are no longer available; list again")]
     Compacted,
     /// The token is ahead of this replica, which did not catch up in time.
-    #[error("this replica is behind the token; ask another node")]
+    #[error("this replica has not reached the token yet; try another node")]
     Behind,
-    #[error("the node is ending; ask another node")]
+    #[error("the node is shutting down; try another node")]
     Closed,
 }
 

@@ -83,7 +83,7 @@ pub trait Gate: Send + Sync + 'static {
 
     /// Resolves the secret of an SSH login to its user.
     fn visitor(&self, _secret: &str) -> BoxFuture<'static, Result<Caller, Status>> {
-        Box::pin(ready(Err(not_done("log-ins by SSH are not known here"))))
+        Box::pin(ready(Err(not_done("SSH login is not supported on this node"))))
     }
 
     /// Returns whether `carrier` is a gateway, which is trusted to report the addresses of the

@@ -79,10 +79,10 @@ impl From<Arc<rustls::ClientConfig>> for ClientTls {
 #[derive(Clone, Debug, thiserror::Error)]
 pub enum RpcError {
     /// The connection could not be established.
-    #[error("{address} cannot be reached: {source}")]
+    #[error("cannot reach {address}: {source}")]
     Connect { address: String, source: Arc<io::Error> },
     /// The HTTP/2 handshake or connection failed.
-    #[error("the connection to {address} is lost: {source}")]
+    #[error("connection to {address} lost: {source}")]
     Http { address: String, source: Arc<hyper::Error> },
 }
 
@@ -216,7 +216,7 @@ impl<RT: AsyncRuntime> Shared<RT> {
             };
             // Calls fail on their own when the connection does. This only logs the reason.
             match RT::select2(pin!(cut), pin!(connection)).await {
-                Select2::First(()) => tracing::debug!(%address, "connection cut for a drill"),
+                Select2::First(()) => tracing::debug!(%address, "connection dropped for a drill"),
                 Select2::Second(Err(error)) => {
                     tracing::debug!(%address, %error, "connection lost");
                 }
@@ -237,7 +237,7 @@ async fn dial<RT: AsyncRuntime>(shared: Arc<Shared<RT>>) -> DialResult {
     let outcome = match RT::timeout(timeout, shared.connect()).await {
         Ok(outcome) => outcome,
         Err(_) => {
-            let words = format!("no answer in {timeout:?}");
+            let words = format!("no response within {timeout:?}");
             let source = Arc::new(io::Error::new(io::ErrorKind::TimedOut, words));
             Err(RpcError::Connect { address: shared.dial.address.clone(), source })
         }

@@ -55,7 +55,9 @@ struct IslandNotFound;
 
 impl IslandNotFound {
     fn refusal() -> Status {
-        not_done("this island does not run here: it is over, or its node is starting")
+        not_done(
+            "the island is not running on this node: it has ended, or the node is still starting",
+        )
     }
 }
 

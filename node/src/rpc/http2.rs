@@ -46,7 +46,10 @@ pub struct Timer<RT: AsyncRuntime> {
 }
 
 impl<RT: AsyncRuntime> Timer<RT> {
-    #[expect(clippy::disallowed_methods, reason = "only differences to it are told to anybody")]
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "only durations relative to this instant are exposed"
+    )]
     pub fn start() -> Self {
         Self { start: Instant::now(), start_there: RT::Instant::now() }
     }

@@ -52,8 +52,8 @@ impl Routes {
             + Sync
             + 'static,
     {
-        let services =
-            Arc::get_mut(&mut self.0).expect("services are added before there are calls");
+        let services = Arc::get_mut(&mut self.0)
+            .expect("services are registered before any request is served");
         services.insert(S::NAME, Box::new(service));
         self
     }

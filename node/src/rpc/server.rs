@@ -98,7 +98,7 @@ impl<RT: AsyncRuntime> Server<RT> {
             let Accepted { stream, from } = match accepted {
                 Ok(accepted) => accepted,
                 Err(error) => {
-                    tracing::warn!(%error, "cannot take a connection");
+                    tracing::warn!(%error, "failed to accept connection");
                     RT::sleep(ACCEPT_BACK_OFF).await;
                     continue;
                 }
@@ -106,7 +106,7 @@ impl<RT: AsyncRuntime> Server<RT> {
             let open = OpenConnection::count(&server.tally);
             if server.tally.connections.get() > CONNECTIONS_MAX {
                 server.tally.refused(Refusal::Full);
-                tracing::warn!(%from, open = CONNECTIONS_MAX, "connection refused: too many are open");
+                tracing::warn!(%from, open = CONNECTIONS_MAX, "connection rejected: connection limit reached");
                 continue;
             }
             let server = server.clone();
@@ -124,7 +124,7 @@ impl<RT: AsyncRuntime> Server<RT> {
         let cut = self.gate.cut();
         let served = pin!(self.serve_until_closed(stream, from));
         if let Select2::First(()) = RT::select2(pin!(cut), served).await {
-            tracing::debug!(%from, "connection cut for a drill");
+            tracing::debug!(%from, "connection dropped for a drill");
         }
     }
 
@@ -134,18 +134,18 @@ impl<RT: AsyncRuntime> Server<RT> {
                 Ok(Ok(stream)) => stream,
                 Ok(Err(error)) => {
                     self.tally.refused(Refusal::Handshake);
-                    return tracing::info!(%from, %error, "caller refused");
+                    return tracing::info!(%from, %error, "client rejected");
                 }
                 Err(_) => {
                     self.tally.refused(Refusal::Handshake);
-                    let error = "it did not say in time who it is";
-                    return tracing::info!(%from, error, "caller refused");
+                    let error = "authentication timed out";
+                    return tracing::info!(%from, error, "client rejected");
                 }
             };
         if is_nameless {
             let Some(admitted) = self.unauthenticated.admit() else {
                 self.tally.refused(Refusal::Full);
-                return tracing::info!(%from, "caller without an identity refused: too many");
+                return tracing::info!(%from, "unauthenticated client rejected: limit reached");
             };
             let is_visit = stream.get_ref().1.alpn_protocol() == Some(proto::VISIT_PROTOCOL);
             let stream = Box::new(stream);
@@ -156,7 +156,7 @@ impl<RT: AsyncRuntime> Server<RT> {
                 pin!(self.serve_brief_connection(stream, None, Some(admitted.caller()), from));
             if let Select2::First(why) = RT::select2(pin!(admitted.caller().leaves()), served).await
             {
-                tracing::debug!(%from, why, "a caller without an identity has to leave");
+                tracing::debug!(%from, why, "closing unauthenticated connection");
             }
             return;
         }
@@ -168,7 +168,7 @@ impl<RT: AsyncRuntime> Server<RT> {
             }
             Err(error) => {
                 self.tally.refused(Refusal::UnknownPrincipal);
-                return tracing::info!(%from, %error, "caller refused");
+                return tracing::info!(%from, %error, "client rejected");
             }
         };
         let window = match identity::node_of(&caller.principal) {
@@ -190,7 +190,7 @@ impl<RT: AsyncRuntime> Server<RT> {
             let found = pin!(visitor(&mut stream, &*self.gate));
             match RT::select2(pin!(place.caller().leaves()), found).await {
                 Select2::First(why) => Err(why.to_string()),
-                Select2::Second(Ok(caller)) => caller.ok_or_else(|| "it has no session".to_owned()),
+                Select2::Second(Ok(caller)) => caller.ok_or_else(|| "no valid session".to_owned()),
                 Select2::Second(Err(error)) => Err(error.to_string()),
             }
         };
@@ -198,7 +198,7 @@ impl<RT: AsyncRuntime> Server<RT> {
             Ok(caller) => caller,
             Err(why) => {
                 self.tally.refused(Refusal::UnknownPrincipal);
-                return tracing::info!(%from, why, "caller refused");
+                return tracing::info!(%from, why, "client rejected");
             }
         };
         drop(place);
@@ -216,7 +216,7 @@ impl<RT: AsyncRuntime> Server<RT> {
     ) {
         if let Err(why) = self.gate.admits(&caller) {
             self.tally.refused(Refusal::Dismissed);
-            tracing::info!(%from, caller = %caller.principal, why, "caller refused");
+            tracing::info!(%from, caller = %caller.principal, why, "client rejected");
             // Keep the connection only long enough for its first calls to receive the reason.
             return self.serve_brief_connection(stream, Some(caller), None, from).await;
         }
@@ -224,7 +224,7 @@ impl<RT: AsyncRuntime> Server<RT> {
         let limits = ConnectionLimits { window, streams: STREAMS_PER_CONNECTION_MAX };
         let connection = pin!(self.serve_http2(stream, Some(caller.clone()), None, limits, from));
         if let Select2::First(why) = RT::select2(pin!(dismissed), connection).await {
-            tracing::info!(%from, caller = %caller.principal, why, "connection ended");
+            tracing::info!(%from, caller = %caller.principal, why, "connection closed");
         }
     }
 
@@ -255,7 +255,7 @@ impl<RT: AsyncRuntime> Server<RT> {
         let limits = ConnectionLimits { window: BRIEF_WINDOW_BYTES, streams: BRIEF_STREAMS_MAX };
         let answered = self.serve_http2(stream, caller, unauthenticated.cloned(), limits, from);
         if RT::timeout(BRIEF_LIFETIME_MAX, answered).await.is_err() {
-            tracing::debug!(%from, "the time of a brief connection is over");
+            tracing::debug!(%from, "short-lived connection reached its time limit");
         }
     }
 

@@ -34,7 +34,7 @@ impl<RT: AsyncRuntime, S> Watched<RT, S> {
             ready!(self.timer.as_mut().poll(cx));
             let silent = RT::Instant::now().saturating_duration_since(self.moved);
             if silent >= self.patience {
-                let words = format!("nothing came for {silent:?}");
+                let words = format!("no data received for {silent:?}");
                 return Poll::Ready(io::Error::new(io::ErrorKind::TimedOut, words));
             }
             self.timer = Box::pin(RT::sleep(self.patience - silent));

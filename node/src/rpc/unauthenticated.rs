@@ -127,11 +127,11 @@ impl<RT: AsyncRuntime> UnauthenticatedCaller<RT> {
                 }
             };
             if left.is_zero() {
-                return "it was idle";
+                return "idle timeout";
             }
             let told = pin!(self.leave.notified());
             if let Select2::First(()) = RT::select2(told, RT::sleep(left)).await {
-                return "it made way for another, or asked too often";
+                return "evicted for another client, or sent too many requests";
             }
         }
     }

@@ -19,7 +19,7 @@ pub(crate) async fn read_line(stream: &mut BoxByteStream) -> io::Result<String> 
         match stream.read_u8().await? {
             b'\n' => break,
             _ if line.len() == LINE_BYTES_MAX => {
-                return Err(io::Error::new(io::ErrorKind::InvalidData, "a line is too long"));
+                return Err(io::Error::new(io::ErrorKind::InvalidData, "line too long"));
             }
             byte => line.push(byte),
         }

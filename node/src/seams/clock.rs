@@ -13,7 +13,7 @@ pub trait WallClock: Send + Sync + 'static {
 pub struct SystemClock;
 
 impl WallClock for SystemClock {
-    #[expect(clippy::disallowed_methods, reason = "this is the seam")]
+    #[expect(clippy::disallowed_methods, reason = "this is the clock abstraction itself")]
     fn now_ms(&self) -> u64 {
         // A clock before 1970 is unusable. Returning zero makes the skew obvious to peers.
         SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |d| d.as_millis() as u64)

@@ -65,7 +65,7 @@ impl Connector for TcpConnectorFrom {
             let addresses: Vec<_> =
                 addresses.filter(|to| to.is_ipv4() == source.is_ipv4()).collect();
             if addresses.is_empty() {
-                let words = format!("{address} has no address of the kind of {source}");
+                let words = format!("{address} has no address in the same family as {source}");
                 return Err(io::Error::new(io::ErrorKind::AddrNotAvailable, words));
             }
             let stream = happy_eyeballs(addresses, |to| connect_from(source, to)).await?;
@@ -78,7 +78,7 @@ impl Connector for TcpConnectorFrom {
 async fn connect_from(source: IpAddr, to: SocketAddr) -> io::Result<TcpStream> {
     let socket = if to.is_ipv4() { TcpSocket::new_v4()? } else { TcpSocket::new_v6()? };
     socket.bind(SocketAddr::new(source, 0)).map_err(|error| {
-        io::Error::new(error.kind(), format!("cannot come from {source}: {error}"))
+        io::Error::new(error.kind(), format!("failed to bind source address {source}: {error}"))
     })?;
     socket.connect(to).await
 }
@@ -98,7 +98,8 @@ where
 {
     let mut waiting = interleave_families(addresses).into_iter();
     let mut attempts = FuturesUnordered::new();
-    let mut failed = io::Error::new(io::ErrorKind::AddrNotAvailable, "the name has no address");
+    let mut failed =
+        io::Error::new(io::ErrorKind::AddrNotAvailable, "the host name resolves to no address");
     loop {
         attempts.extend(waiting.next().map(&connect));
         let is_last = waiting.len() == 0;
@@ -106,7 +107,7 @@ where
             if is_last {
                 return future::pending().await;
             }
-            #[expect(clippy::disallowed_methods, reason = "real sockets answer in real time")]
+            #[expect(clippy::disallowed_methods, reason = "real sockets run in real time")]
             tokio::time::sleep(CONNECTION_ATTEMPT_DELAY).await;
         };
         match future::select(attempts.next(), pin!(patience)).await {

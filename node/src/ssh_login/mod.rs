@@ -68,7 +68,7 @@ const COMMIT_RETRY_INTERVAL: Duration = Duration::from_millis(500);
 const ACCEPT_BACK_OFF: Duration = Duration::from_millis(100);
 /// Maximum session length: one shift.
 const SESSION_DURATION_MAX: Duration = Duration::from_millis(SESSION_MAX.0);
-const UNKNOWN_REQUEST: &str = "the SSH log-in does not know this word";
+const UNKNOWN_REQUEST: &str = "unrecognised SSH login request";
 
 pub struct SshLogin<RT: AsyncRuntime> {
     pub node: Node<RT>,
@@ -118,12 +118,12 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
                     let login = login.clone();
                     drop(RT::spawn(async move {
                         if let Err(error) = login.answer(stream, uid, waits).await {
-                            tracing::debug!(uid, %error, "a caller has left");
+                            tracing::debug!(uid, %error, "SSH login client disconnected");
                         }
                     }));
                 }
                 Err(error) => {
-                    tracing::warn!(%error, "nobody can come in now");
+                    tracing::warn!(%error, "failed to accept SSH login connection");
                     RT::sleep(ACCEPT_BACK_OFF).await;
                 }
             }
@@ -168,7 +168,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
                 drop(waits);
                 let served = self.server.serve_ssh_login(stream, caller, "this machine");
                 if RT::timeout(left, served).await.is_err() {
-                    tracing::info!(uid, "a session by SSH has lasted as long as it may");
+                    tracing::info!(uid, "SSH session reached its maximum duration");
                 }
                 return Ok(());
             }
@@ -190,7 +190,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         let uid = may_ask(asks, uid)?;
         let key = PublicKey::new(key).map_err(|why| why.to_string())?;
         if key.is_program() || key.is_session() {
-            return Err("programs do not come in by SSH".to_owned());
+            return Err("API clients cannot log in over SSH".to_owned());
         }
         let mut found = self.sessions.known(&key);
         if found.is_none() {
@@ -199,7 +199,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
             drop(RT::timeout(self.patience(), self.node.catch_up()).await);
             found = self.sessions.known(&key);
         }
-        let (caller, left) = found.ok_or("nobody comes in by this key")?;
+        let (caller, left) = found.ok_or("this SSH key is not registered")?;
         Ok(self.expect(uid, caller, left))
     }
 
@@ -222,7 +222,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
             (view.centre().roles_of(&principal), self.sessions.now(view.centre()))
         };
         if roles.is_empty() || node_of(&principal).is_some() {
-            return Err(format!("{name} is nobody here"));
+            return Err(format!("{name} is not a known user"));
         }
         let left = Duration::from_secs(until).saturating_sub(Duration::from_millis(now.0));
         Ok(self.expect(uid, Caller::new(principal, Proof::SshCertificate(from)), left))
@@ -246,7 +246,8 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
         let now = RT::Instant::now();
         let found =
             number(ticket).and_then(|ticket| self.visitors().enter(ticket, uid, connection, now));
-        let visitor = found.ok_or("this ticket is too old, or of another connection")?;
+        let visitor =
+            found.ok_or("the login ticket has expired or belongs to another connection")?;
         let principal = visitor.caller.principal.clone();
         {
             let view = self.node.state().view();
@@ -271,7 +272,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
             Ok(Answer::Committed { .. }) => {}
             // No quorum: the session is read-only until it is committed.
             _ => {
-                tracing::warn!(%principal, from, "somebody came in while there is no majority");
+                tracing::warn!(%principal, from, "SSH login accepted without a quorum");
                 self.visitors().admit(key.clone(), visitor, now);
                 let login = self.clone();
                 drop(RT::spawn(async move {
@@ -314,7 +315,7 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
                     Answer::Committed { .. } => {}
                     Answer::Refused { message: why, .. } => {
                         let principal = &signs_in.principal;
-                        tracing::warn!(%principal, why, "log-in refused when there was a majority");
+                        tracing::warn!(%principal, why, "SSH login rejected after the quorum returned");
                     }
                     Answer::Unavailable { .. } | Answer::Unknown { .. } => {
                         RT::sleep(COMMIT_RETRY_INTERVAL).await;
@@ -376,9 +377,9 @@ impl<RT: AsyncRuntime> SshLogin<RT> {
 /// account.
 fn may_ask(asks: u32, uid: &str) -> Result<u32, String> {
     if asks != 0 && asks != rustix::process::getuid().as_raw() {
-        return Err("only sshd asks this".to_owned());
+        return Err("only sshd may make this request".to_owned());
     }
-    uid.parse().map_err(|_| "this is no account".to_owned())
+    uid.parse().map_err(|_| "invalid account ID".to_owned())
 }
 
 /// Parses a ticket.

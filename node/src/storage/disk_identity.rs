@@ -41,7 +41,7 @@ impl DiskIdentity {
     /// Returns [`StorageError::MarkerExists`] if a marker exists, even a corrupt one, or
     /// [`StorageError::Io`].
     pub fn create(&self, disk: &dyn Disk) -> Result<(), StorageError> {
-        let names = disk.list("").map_err(StorageError::io("list", "the data folder"))?;
+        let names = disk.list("").map_err(StorageError::io("list", "the data directory"))?;
         if names.iter().any(|name| name == MARKER) {
             return Err(StorageError::MarkerExists { file: MARKER.into() });
         }
@@ -77,14 +77,14 @@ impl DiskIdentity {
         let (marker, end) = FORMAT.read(&*file, MARKER)?;
         let length = file.length().map_err(StorageError::io("read", MARKER))?;
         if length != end {
-            let what = "there is something behind it".into();
+            let what = "unexpected trailing data".into();
             return Err(StorageError::MarkerDamaged { file: MARKER.into(), what });
         }
         Ok(marker)
     }
 
     fn read_1(message: &[u8]) -> Result<Self, String> {
-        let stored = v1::StorageMarker::decode(message).map_err(|_| "it is no marker")?;
+        let stored = v1::StorageMarker::decode(message).map_err(|_| "not a valid marker file")?;
         Ok(Self {
             cluster: framed::number(&stored.cluster, "cluster")?,
             node: stored.node,

@@ -123,104 +123,107 @@ impl StorageError {
         match self {
             Self::Io { action, file, source } => format!("cannot {action} {file}: {source}"),
             Self::NewerVersion { file, version, known } => format!(
-                "{file} was written by a newer program, version {version}; this one knows {known}"
+                "{file} was written by a newer release in format version {version}; this release \
+                 supports {known}"
             ),
             Self::OlderVersion { file, version, known } => format!(
-                "{file} was written by an older program, version {version}; this one knows {known}"
+                "{file} was written by an older release in format version {version}; this \
+                 release supports {known}"
             ),
             Self::MarkerExists { file } => {
-                format!("{file} is there already: the folder belongs to a node")
+                format!("{file} already exists: the directory belongs to a node")
             }
             Self::NoMarker { file } => {
-                format!("there is no {file}: the folder is empty, wiped, or not mounted")
+                format!("{file} is missing: the directory is empty, wiped or not mounted")
             }
-            Self::MarkerDamaged { file, what } => format!("{file} is damaged: {what}"),
+            Self::MarkerDamaged { file, what } => format!("{file} is corrupt: {what}"),
             Self::LogDamaged { file, at, what } => {
-                format!("{file} is damaged at byte {at}: {what}")
+                format!("{file} is corrupt at byte {at}: {what}")
             }
-            Self::UnexpectedFile { file } => format!("{file} does not belong to the log"),
+            Self::UnexpectedFile { file } => format!("{file} is not part of the log"),
             Self::LogInUse { file } => format!("{file} is locked by another process"),
             Self::LogRejected { file, action, what } => {
-                format!("the log in {file} refused to {action}: {what}")
+                format!("the log in {file} failed to {action}: {what}")
             }
-            Self::SnapshotDamaged { file, what } => format!("{file} is damaged: {what}"),
+            Self::SnapshotDamaged { file, what } => format!("{file} is corrupt: {what}"),
             Self::RulesUnknown { version, known } => format!(
-                "the cluster goes by version {version} of the rules, this program knows version \
-                 {known}"
+                "the cluster is at feature level {version}, but this binary supports level {known}"
             ),
             Self::SnapshotRejected { file, what } => {
-                format!("the snapshot received as {file} is refused: {what}")
+                format!("the snapshot received as {file} was rejected: {what}")
             }
-            Self::SegmentDamaged { file, what } => format!("{file} is damaged: {what}"),
+            Self::SegmentDamaged { file, what } => format!("{file} is corrupt: {what}"),
             Self::SegmentMissing { folder, from, to } => {
-                format!("{folder} has no records of the log entries {from} to {to}")
+                format!("{folder} has no records for log entries {from} to {to}")
             }
             Self::SegmentOutOfOrder { folder, from, to, covered_to } => format!(
-                "records of the log entries {from} to {to} cannot be written to {folder}, which \
-                 is covered up to {covered_to}"
+                "cannot write the records of log entries {from} to {to} to {folder}, which \
+                 covers entries up to {covered_to}"
             ),
             Self::Index { file, what } => format!("the index in {file} failed: {what}"),
             Self::Unindexed { segments } => {
-                format!("this node is indexing its records, {segments} files are left")
+                format!("this node is still indexing its records ({segments} files remaining)")
             }
-            Self::BadCursor { what } => format!("{what} is no place to go on from"),
-            Self::ForeignMarker { file, what } => format!("{file} is of another node: {what}"),
+            Self::BadCursor { what } => format!("{what} is not a valid page cursor"),
+            Self::ForeignMarker { file, what } => format!("{file} belongs to another node: {what}"),
         }
     }
 
     fn remedy(&self) -> &'static str {
         match self {
             Self::Io { .. } => {
-                "look at the disk, its free space and the owner of the data folder, then start \
-                 the node again"
+                "check the disk, its free space and the owner of the data directory, then \
+                 restart the node"
             }
-            Self::NewerVersion { .. } => "start the newer program again",
+            Self::NewerVersion { .. } => "run the newer release again",
             Self::OlderVersion { .. } => "upgrade one release at a time",
-            Self::MarkerExists { .. } => "start that node, or choose an empty folder for a new one",
-            Self::NoMarker { .. } => "mount the right disk, or let the node join the cluster anew",
+            Self::MarkerExists { .. } => {
+                "start that node, or choose an empty directory for a new one"
+            }
+            Self::NoMarker { .. } => "mount the correct disk, or rejoin the cluster as a new node",
             Self::MarkerDamaged { .. } => {
-                "do not trust this disk: let the node join the cluster anew, with an empty data \
-                 folder on another one"
+                "stop using this disk: rejoin the cluster with an empty data directory on \
+                 another disk"
             }
             Self::LogDamaged { .. } => {
-                "acknowledged entries may be lost, so this node must not go on: keep a copy of \
-                 the folder, let it join the cluster anew with an empty data folder and another \
-                 address, and then remove the old node"
+                "acknowledged entries may be lost, so this node must not run: keep a copy of its \
+                 data directory, rejoin the cluster with an empty directory and a different \
+                 address, then remove the old node"
             }
             Self::UnexpectedFile { .. } => {
-                "if it is a part of the log under a wrong name, give it its name back, otherwise \
-                 move it out of the folder"
+                "if it is a renamed log file, restore its original name; otherwise move it out \
+                 of the directory"
             }
-            Self::LogInUse { .. } => "stop the other node that uses this folder",
+            Self::LogInUse { .. } => "stop the other node that is using this data directory",
             Self::LogRejected { .. } => {
-                "this is a fault of the program: keep a copy of the folder, report it and start \
-                 the node again"
+                "this is a bug: keep a copy of the data directory, report the bug and restart \
+                 the node"
             }
             Self::SnapshotDamaged { .. } => {
-                "do not go on with it: let the node join the cluster anew, with an empty data \
-                 folder, and look at the disk"
+                "do not use this snapshot: check the disk, and rejoin the cluster with an empty \
+                 data directory"
             }
             Self::RulesUnknown { .. } => {
-                "install the newer program on this node and start it again; it goes on from here"
+                "upgrade this node and restart it; it will resume where it stopped"
             }
             Self::SnapshotRejected { .. } => {
-                "it is sent again by itself; if it stays so, look at the disk of the node that \
-                 sends it"
+                "the snapshot is resent automatically; if the error persists, check the sending \
+                 node's disk"
             }
             Self::SegmentDamaged { .. } => {
-                "stop the node, move the file away and let the node fetch it from a peer, or \
-                 restore it from a backup"
+                "stop the node and move the file elsewhere so that the node fetches it from a \
+                 peer, or restore it from a backup"
             }
             Self::SegmentMissing { .. } => "fetch them from a peer, or restore them from a backup",
-            Self::SegmentOutOfOrder { .. } => "this is a fault of the program: report it",
+            Self::SegmentOutOfOrder { .. } => "this is a bug: please report it",
             Self::Index { .. } => {
-                "look at the disk and its free space; the node makes the index anew from the records"
+                "check the disk and its free space; the node rebuilds the index from the records"
             }
-            Self::Unindexed { .. } => "ask another node, or this one again in a minute",
-            Self::BadCursor { .. } => "ask for the first page again",
+            Self::Unindexed { .. } => "try another node, or retry in a minute",
+            Self::BadCursor { .. } => "request the first page again",
             Self::ForeignMarker { .. } => {
-                "mount the disk of this node, or put node.toml and node.identity into the folder \
-                 of theirs"
+                "mount this node's disk, or move node.toml and node.identity to their own node's \
+                 data directory"
             }
         }
     }
@@ -261,7 +264,7 @@ impl Explain for StorageError {
     fn explain(&self) -> Explanation {
         Explanation::new(
             self.code(),
-            "the node cannot use its data folder",
+            "the node cannot use its data directory",
             self.what(),
             self.remedy(),
         )

@@ -53,7 +53,7 @@ fn count_call(calls: &Mutex<Calls>) -> io::Result<()> {
     let number = calls.count;
     calls.count += 1;
     match calls.failing.contains(&number) {
-        true => Err(io::Error::other("the disk fails")),
+        true => Err(io::Error::other("simulated disk failure")),
         false => Ok(()),
     }
 }

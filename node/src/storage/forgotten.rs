@@ -17,7 +17,10 @@ const FORMAT: Format<u64> = Format {
 };
 
 fn read_1(message: &[u8]) -> Result<u64, String> {
-    message.try_into().map(u64::from_be_bytes).map_err(|_| "it does not hold a number".to_owned())
+    message
+        .try_into()
+        .map(u64::from_be_bytes)
+        .map_err(|_| "the file does not contain a number".to_owned())
 }
 
 /// Erasure progress for one directory. `W` is the state of the scan over its files.

@@ -60,29 +60,29 @@ impl<T> Format<T> {
         let mut head = [0; FRAME_BYTES];
         let read = file.read_at(0, &mut head).map_err(StorageError::io("read", name))?;
         if read < FRAME_BYTES {
-            return Err(damaged("it is cut short"));
+            return Err(damaged("the file is truncated"));
         }
         let (magic, rest) = split::<8>(&head);
         let (version, rest) = split::<4>(rest);
         let (length, rest) = split::<4>(rest);
         let (checksum, _) = split::<16>(rest);
         if magic != self.magic {
-            return Err(damaged("it does not begin as such a file does"));
+            return Err(damaged("unrecognised file signature"));
         }
         // Bound the length before allocating, since the checksum has not been verified yet.
         let length = u32::from_be_bytes(length) as usize;
         if length > MESSAGE_BYTES_MAX {
-            return Err(damaged("its length is impossible"));
+            return Err(damaged("invalid length field"));
         }
         let mut message = vec![0; length];
         let at = FRAME_BYTES as u64;
         let read = file.read_at(at, &mut message).map_err(StorageError::io("read", name))?;
         if read < length {
-            return Err(damaged("it is cut short"));
+            return Err(damaged("the file is truncated"));
         }
         let version = u32::from_be_bytes(version);
         if frame_checksum(magic, version, &message).to_be_bytes() != checksum {
-            return Err(damaged("its checksum does not match"));
+            return Err(damaged("header checksum mismatch"));
         }
         let reader = self.reader(version, name)?;
         let value = reader(&message).map_err(|what| (self.damaged)(name.into(), what))?;
@@ -113,7 +113,11 @@ pub(crate) fn known_versions(versions: impl Iterator<Item = u32> + Clone) -> Str
 }
 
 fn frame(magic: [u8; 8], version: u32, message: &[u8]) -> Vec<u8> {
-    assert!(message.len() <= MESSAGE_BYTES_MAX, "a head of {} bytes", message.len());
+    assert!(
+        message.len() <= MESSAGE_BYTES_MAX,
+        "header of {} bytes exceeds the limit",
+        message.len()
+    );
     let mut bytes = Vec::with_capacity(FRAME_BYTES + message.len());
     bytes.extend_from_slice(&magic);
     bytes.extend_from_slice(&version.to_be_bytes());
@@ -140,7 +144,7 @@ fn split<const N: usize>(bytes: &[u8]) -> ([u8; N], &[u8]) {
 
 /// Decodes a 16-byte field as a big-endian `u128`.
 pub(crate) fn number(bytes: &[u8], what: &str) -> Result<u128, String> {
-    let bytes = bytes.try_into().map_err(|_| format!("its {what} has not 16 bytes"))?;
+    let bytes = bytes.try_into().map_err(|_| format!("{what} is not 16 bytes long"))?;
     Ok(u128::from_be_bytes(bytes))
 }
 
@@ -260,11 +264,11 @@ pub(crate) fn publish(
 
 /// Makes a directory's entries durable.
 pub(crate) fn sync_names(disk: &dyn Disk, folder: &str) -> Result<(), StorageError> {
-    let shown = if folder.is_empty() { "the data folder" } else { folder };
+    let shown = if folder.is_empty() { "the data directory" } else { folder };
     disk.sync_folder(folder).map_err(StorageError::io("sync", shown))?;
     if !folder.is_empty() {
         // The directory itself may have been created along with its first file.
-        disk.sync_folder("").map_err(StorageError::io("sync the folder of", folder))?;
+        disk.sync_folder("").map_err(StorageError::io("sync the directory of", folder))?;
     }
     Ok(())
 }

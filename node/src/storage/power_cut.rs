@@ -23,7 +23,7 @@ impl PowerCut {
 
 fn check_power(left: &AtomicUsize) -> io::Result<()> {
     match left.load(Ordering::Relaxed) {
-        0 => Err(io::Error::other("the power has failed")),
+        0 => Err(io::Error::other("simulated power failure")),
         _ => Ok(()),
     }
 }

@@ -71,10 +71,12 @@ impl<RT: AsyncRuntime> Admission<RT> {
         let place = RT::timeout(WAIT_MAX, self.places.clone().acquire_owned()).await;
         let place = match place {
             Ok(Ok(place)) => place,
-            Ok(Err(_)) => return Err(Status::unavailable("this node is ending; try another")),
+            Ok(Err(_)) => {
+                return Err(Status::unavailable("this node is shutting down; try another node"));
+            }
             Err(_) => {
-                let words = "this node could not open the stream in time: it is starting, nobody \
-                             leads, or too many come at once; try again in a moment, or another node";
+                let words = "timed out opening the stream: the node is starting, has no leader \
+                             or is overloaded; retry shortly, or try another node";
                 return Err(Status::unavailable(words));
             }
         };
@@ -107,8 +109,8 @@ impl<'a> Waiting<'a> {
         let taken = Self(waiting);
         if before >= max {
             let words = format!(
-                "{max} streams wait to be opened on this node; try another, or \
-                                 again in some seconds"
+                "{max} streams are already waiting to open on this node; try another node, or \
+                 retry in a few seconds"
             );
             return Err(Status::unavailable(words));
         }

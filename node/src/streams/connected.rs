@@ -207,7 +207,7 @@ impl Connected {
         let routes = &mut *routes;
         tracing::info!(
             sessions = routes.sessions.len(),
-            "the state was replaced, or events were missed: all that are attached begin anew"
+            "state replaced or events missed; resynchronising all sessions and streams"
         );
         let ((), watch) = self.state.watch(|_| ());
         for front_end in routes.ingresses.values_mut() {
@@ -249,7 +249,9 @@ impl Connected {
         }
         for (_, front_end) in std::mem::take(&mut routes.ingresses) {
             for stream in front_end.streams {
-                stream.outbox.fail(Status::unavailable("this node is ending; attach to another"));
+                stream
+                    .outbox
+                    .fail(Status::unavailable("this node is stopping; reconnect to another node"));
             }
         }
     }
@@ -365,7 +367,7 @@ impl Routes {
                 let told =
                     open.shown.send_changes(centre, index, found, |message| outbox.tell(message));
                 if let Err(TooMany) = told {
-                    tracing::info!(%agent, "session cut off: the desktop does not read");
+                    tracing::info!(%agent, "session dropped: the desktop is not reading its messages");
                     outbox.fail(cut_off(DESKTOP_OUTBOX_MAX));
                     connected.reports.on_session_lost(agent.clone(), open.epoch);
                     self.sessions.remove(agent);
@@ -397,7 +399,7 @@ impl Routes {
 
     fn end_session(&mut self, agent: &AgentId, index: u64, why: Why, by: Option<&PrincipalId>) {
         if let Some(open) = self.sessions.remove(agent) {
-            tracing::debug!(%agent, epoch = open.epoch.0, ?why, "session over");
+            tracing::debug!(%agent, epoch = open.epoch.0, ?why, "session ended");
             open.outbox.end(desktop_view::ended(index, why, by));
         }
     }
@@ -470,7 +472,7 @@ fn index_of(view: &View<'_>) -> u64 {
 }
 
 fn cut_off(waiting_max: usize) -> Status {
-    let words = format!("cut off: {waiting_max} messages waited to be read; open a new stream");
+    let words = format!("stream dropped: {waiting_max} messages were unread; open a new stream");
     Status::resource_exhausted(words)
 }
 
@@ -495,7 +497,7 @@ impl FrontEnd {
             }
             let told = stream.outbox.tell(IngressEvent { index, event: Some(happened.clone()) });
             if told == Err(TooMany) {
-                tracing::info!(%ingress, "stream cut off: the front end does not read");
+                tracing::info!(%ingress, "stream dropped: the ingress is not reading its messages");
                 stream.outbox.fail(cut_off(INGRESS_OUTBOX_MAX));
             }
             told.is_ok()

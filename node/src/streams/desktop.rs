@@ -93,7 +93,7 @@ impl<RT: AsyncRuntime> Opening<RT> {
     async fn open(mut self: Box<Self>) -> Result<Session<RT>, SessionOpenError> {
         let first = first_message::<RT, _>(&mut self.requests).await?;
         let Some(Asked::Open(Open { agent })) = first.request else {
-            return Err(Status::invalid_argument("the first message is `open`").into());
+            return Err(Status::invalid_argument("the first message must be `open`").into());
         };
         let agent =
             AgentId::new(&agent).map_err(|why| Status::invalid_argument(why.to_string()))?;
@@ -124,7 +124,7 @@ impl<RT: AsyncRuntime> Opening<RT> {
                 None,
             ))
         })?;
-        tracing::debug!(%agent, epoch = epoch.0, caller = %self.caller, "session open");
+        tracing::debug!(%agent, epoch = epoch.0, caller = %self.caller, "session opened");
         let (submit, arrivals) = (self.shared.submit.clone(), self.shared.arrivals.clone());
         Ok(Session {
             exchange: StreamLoop::new(self.requests, outbox, submit, arrivals, IN_FLIGHT_MAX),
@@ -221,10 +221,10 @@ impl<RT: AsyncRuntime> Session<RT> {
                 (None, presence(stored::Command::LogOut(stored::LogOut { agent, epoch })))
             }
             Some(Asked::Open(_)) => {
-                return Err(Status::invalid_argument("a stream is one session, which is open"));
+                return Err(Status::invalid_argument("this stream already has an open session"));
             }
             None => {
-                let what = "the request is missing or unknown to this version".to_owned();
+                let what = "the request is missing or not supported by this version".to_owned();
                 let refused = Answer::refused(0, &Rejection::Malformed { what });
                 return Ok(Some(response_event(tag, refused, false)));
             }

@@ -140,7 +140,7 @@ impl<RT: AsyncRuntime, Q, M: Send + 'static> StreamLoop<RT, Q, M> {
                 }
                 Select3::Third(number) => {
                     if let Some(tag) = self.under_way.answered(number) {
-                        let answer = Answer::unknown("no answer in time");
+                        let answer = Answer::unknown("no response before the timeout");
                         let over = self.put_again.is_over(number, &answer);
                         return Happened::Answered { number, tag, answer, over };
                     }

@@ -87,7 +87,7 @@ impl<RT: AsyncRuntime> Opening<RT> {
     async fn open(mut self: Box<Self>) -> Result<(IngressEvent, IngressStream<RT>), Status> {
         let first = first_message::<RT, _>(&mut self.requests).await?;
         let Some(Asked::Attach(Attach { ingress, held })) = first.request else {
-            return Err(Status::invalid_argument("the first message is `attach`"));
+            return Err(Status::invalid_argument("the first message must be `attach`"));
         };
         let invalid = |why: Rejection| Status::invalid_argument(why.to_string());
         let ingress = PrincipalId::new(&ingress).map_err(invalid)?;
@@ -96,9 +96,12 @@ impl<RT: AsyncRuntime> Opening<RT> {
         let attaching = self.shared.connected.attaching(ingress.clone());
         let mut attaching = attaching.map_err(|why| match why {
             StreamRejection::TooMany => Status::resource_exhausted(format!(
-                "{ingress} has {STREAMS_PER_INGRESS_MAX} streams to this node; close one"
+                "{ingress} already has {STREAMS_PER_INGRESS_MAX} streams to this node; close one \
+                 first"
             )),
-            StreamRejection::Closed => Status::unavailable("this node is ending; try another"),
+            StreamRejection::Closed => {
+                Status::unavailable("this node is shutting down; try another node")
+            }
         })?;
         // The state machine checks that the caller is the ingress or a gateway.
         let attach = ContactCommand::Attach { ingress: ingress.clone(), node: self.shared.node };
@@ -119,7 +122,7 @@ impl<RT: AsyncRuntime> Opening<RT> {
         self.shared.applied(index).await?;
         let outbox = Arc::new(Outbox::new(INGRESS_OUTBOX_MAX));
         let place = attaching.take_place(outbox.clone()).ok_or_else(|| {
-            Status::unavailable("the cluster took this node for lost; attach to another")
+            Status::unavailable("the cluster has marked this node as lost; connect to another node")
         })?;
         // The stream is already registered, so it receives the resulting events.
         let verdicts = match held.is_empty() {
@@ -130,7 +133,7 @@ impl<RT: AsyncRuntime> Opening<RT> {
                 ask::<RT>(|submitted| (self.shared.submit)(submitted), &reattach).await
             }
         };
-        tracing::debug!(%ingress, caller = %self.caller, "stream of a front end open");
+        tracing::debug!(%ingress, caller = %self.caller, "ingress stream opened");
         let index = index_of(&verdicts).max(index);
         let epoch = self.shared.state.view().centre().epoch();
         let attached = Attached { verdicts: Some(answer_to_wire(verdicts)), epoch };
@@ -202,10 +205,10 @@ impl<RT: AsyncRuntime> IngressStream<RT> {
         let command = match request {
             Some(Asked::Command(command)) => command,
             Some(Asked::Attach(_)) => {
-                return Err(Status::invalid_argument("the stream is attached already"));
+                return Err(Status::invalid_argument("the stream is already attached"));
             }
             None => {
-                let what = "the request is missing or unknown to this version".to_owned();
+                let what = "the request is missing or not supported by this version".to_owned();
                 let refused = Answer::refused(0, &Rejection::Malformed { what });
                 return Ok(Some(answered(tag, refused, false)));
             }
@@ -228,12 +231,14 @@ impl<RT: AsyncRuntime> IngressStream<RT> {
             Some(StoredCommand::Enqueue(_)) if self.caller != self.ingress => {
                 let (caller, ingress) = (&self.caller, &self.ingress);
                 let words = format!(
-                    "what {caller} puts in is not {ingress}'s: it takes a stream of its own name"
+                    "{caller} cannot enqueue contacts on the stream of {ingress}: open a stream \
+                     under the caller's own name"
                 );
                 refused("not-yours", words)
             }
             Some(StoredCommand::Attach(_) | StoredCommand::Detach(_)) => {
-                let words = "a stream attaches when it is opened and detaches when it is closed";
+                let words = "attach and detach are implicit: a stream attaches when opened and \
+                             detaches when closed";
                 refused("not-permitted", words.to_owned())
             }
             _ => Ok(()),

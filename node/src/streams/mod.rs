@@ -121,8 +121,8 @@ impl<RT: AsyncRuntime> Streams<RT> {
         };
         let follow = connected.clone().follow::<RT>(watch, shutdown);
         let tasks: [VitalTask; 2] = [
-            ("the task that tells sessions what happens", Box::pin(follow)),
-            ("the task that reports lost sessions", Box::pin(reaper.run::<RT>())),
+            ("the session event dispatcher", Box::pin(follow)),
+            ("the session reaper", Box::pin(reaper.run::<RT>())),
         ];
         let shared = Shared {
             node,
@@ -181,12 +181,17 @@ impl<RT: AsyncRuntime> Streams<RT> {
         }
         match self.shared.report_as_lost().await {
             Answer::Committed { index, .. } => {
-                tracing::info!("sessions and streams of this node's last life were ended");
+                tracing::info!(
+                    "closed the sessions and streams left from this node's previous run"
+                );
                 self.shared.applied(index).await.is_ok()
             }
             // The cluster does not know this node, so there are no old sessions.
             Answer::Refused { message, .. } => {
-                tracing::info!(why = message, "there is nothing to end of this node's last life");
+                tracing::info!(
+                    why = message,
+                    "no sessions or streams to close from this node's previous run"
+                );
                 true
             }
             Answer::Unavailable { .. } | Answer::Unknown { .. } => false,
@@ -233,8 +238,8 @@ impl<RT: AsyncRuntime> Shared<RT> {
     async fn applied(&self, index: u64) -> Result<(), Status> {
         match RT::timeout(COMMAND_DEADLINE, self.state.wait_applied(index)).await {
             Ok(Ok(())) => Ok(()),
-            Ok(Err(_)) => Err(Status::unavailable("this node is ending; try another")),
-            Err(_) => Err(Status::unavailable("this node is behind; try another")),
+            Ok(Err(_)) => Err(Status::unavailable("this node is shutting down; try another node")),
+            Err(_) => Err(Status::unavailable("this node is lagging; try another node")),
         }
     }
 
@@ -260,7 +265,10 @@ impl<RT: AsyncRuntime> Shared<RT> {
 
 pub(crate) fn caller<T>(request: &Request<T>) -> Result<PrincipalId, Status> {
     let caller = request.extensions().get::<Caller>();
-    Ok(caller.ok_or_else(|| Status::unauthenticated("no certificate"))?.principal.clone())
+    Ok(caller
+        .ok_or_else(|| Status::unauthenticated("no client certificate was presented"))?
+        .principal
+        .clone())
 }
 
 /// Waits for the first message of a stream.
@@ -275,7 +283,7 @@ where
         Ok(Ok(Some(first))) => Ok(first),
         Ok(Ok(None)) => Err(Status::invalid_argument("the stream ended before its first message")),
         Ok(Err(status)) => Err(status),
-        Err(_) => Err(Status::deadline_exceeded("no first message in 10 s")),
+        Err(_) => Err(Status::deadline_exceeded("no first message received within 10 s")),
     }
 }
 
@@ -291,9 +299,7 @@ fn not_opened(answer: Answer) -> Status {
             Status::new(status, format!("{code}: {message}"))
         }
         Answer::Unavailable { message, .. } => Status::unavailable(message),
-        Answer::Unknown { message } => {
-            Status::unavailable(format!("{message}; open the stream again"))
-        }
-        Answer::Committed { .. } => Status::internal("a reply that does not belong to the command"),
+        Answer::Unknown { message } => Status::unavailable(format!("{message}; reopen the stream")),
+        Answer::Committed { .. } => Status::internal("the reply does not match the command"),
     }
 }

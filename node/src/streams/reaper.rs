@@ -137,7 +137,7 @@ impl Reaper {
             }
             tracing::debug!(
                 unanswered = unanswered.len(),
-                "lost sessions and streams could not be reported yet"
+                "failed to report lost sessions and streams; will retry"
             );
             for report in unanswered {
                 self.reports.add(report);
@@ -175,7 +175,7 @@ impl Reaper {
                     Answer::Refused { code, message, .. } => {
                         // The session had already ended or been taken over, or the node is no
                         // longer a member.
-                        tracing::debug!(report = ?open.remove(&tag), code, message, "nothing to report");
+                        tracing::debug!(report = ?open.remove(&tag), code, message, "session loss report not needed");
                     }
                     Answer::Unavailable { .. } | Answer::Unknown { .. } => {}
                 }
@@ -183,7 +183,7 @@ impl Reaper {
         };
         // Late responses are ignored, as reports are idempotent.
         if let Select2::Second(()) = RT::select2(answered, RT::sleep(COMMAND_DEADLINE)).await {
-            tracing::debug!("no answer in time");
+            tracing::debug!("no response before the timeout");
         }
         open.into_values().collect()
     }

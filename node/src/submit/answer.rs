@@ -144,7 +144,7 @@ impl Drop for ReplyTo {
         // Check first to avoid allocating the message, since nearly all commands have been
         // answered.
         if self.to.is_some() {
-            self.send(Answer::unknown("the node ended before it had an answer"), None);
+            self.send(Answer::unknown("the node stopped before the outcome was known"), None);
         }
     }
 }

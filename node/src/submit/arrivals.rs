@@ -58,9 +58,10 @@ impl Arrivals {
                 if self.should_warn_no_country(principal, &new.attributes) {
                     tracing::warn!(
                         %principal,
-                        "puts in customers by numbers without a country code: each is another customer than the same number \
-                         with it. Write + and the code, or set `numbers` in centre.toml; ids belong into the attribute \
-                         `customer`"
+                        "client enqueues phone numbers without a country code, which count as \
+                         different customers from the same numbers with one. Prefix them with + \
+                         and the code, or set `numbers` in centre.toml; put customer IDs in the \
+                         `customer` attribute"
                     );
                 }
                 &new.contact

@@ -191,7 +191,7 @@ fn batch_limit(waiting: usize, places: usize, most: usize) -> usize {
 
 fn reject_not_leader(waiting: Vec<Submitted>, leader: Option<NodeId>) {
     for submitted in waiting {
-        submitted.reply_to.answer(Answer::unavailable("this node does not lead", leader));
+        submitted.reply_to.answer(Answer::unavailable("this node is not the leader", leader));
     }
 }
 
@@ -216,7 +216,10 @@ async fn complete<RT: AsyncRuntime>(
             Ok(Err(ClientWriteError::ForwardToLeader(elsewhere))) => {
                 for reply_to in replies {
                     let leader = elsewhere.leader_id;
-                    reply_to.answer(Answer::unavailable("this node does not lead now", leader));
+                    reply_to.answer(Answer::unavailable(
+                        "this node is not currently the leader",
+                        leader,
+                    ));
                 }
             }
             Ok(Err(error)) => {

@@ -44,7 +44,7 @@ impl Forwarder {
     pub(super) fn forward(&self, leader: NodeId, submitted: Submitted) {
         if let Err(error) = self.queue.try_send((leader, submitted)) {
             let (_, refused) = error.into_inner();
-            let words = "too many commands wait to be passed on to the leader; try again";
+            let words = "too many commands are waiting to be forwarded to the leader; try again";
             refused.reply_to.answer(Answer::unavailable(words, Some(leader)));
         }
     }
@@ -70,7 +70,7 @@ async fn forward_commands<RT: AsyncRuntime>(
             None => match LeaderLink::open(&peers, &directory, leader) {
                 Some(open) => open,
                 None => {
-                    let words = "the leader is not a member this node knows";
+                    let words = "the leader is not in this node's member list";
                     submitted.reply_to.answer(Answer::unavailable(words, Some(leader)));
                     continue;
                 }
@@ -122,7 +122,7 @@ impl LeaderLink {
                 let mut answered = answered.lock().unwrap_or_else(PoisonError::into_inner);
                 std::mem::take(&mut answered.replies)
             };
-            let words = format!("the way to the leader broke: {}", why.message());
+            let words = format!("the connection to the leader was lost: {}", why.message());
             for reply_to in replies.into_values() {
                 // If the connection was never established, nothing was sent.
                 reply_to.answer(match RpcError::of(&why) {
@@ -152,7 +152,7 @@ impl LeaderLink {
         if sent.is_err() {
             let mut waiting = self.waiting.lock().unwrap_or_else(PoisonError::into_inner);
             if let Some(reply_to) = waiting.replies.remove(&tag) {
-                let words = "the way to the leader is congested; try again";
+                let words = "the link to the leader is congested; try again";
                 reply_to.answer(Answer::unavailable(words, Some(self.leader)));
             }
         }

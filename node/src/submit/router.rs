@@ -99,7 +99,7 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
             Err(Some(leader)) if !self.is_halted() => self.forwarder.forward(leader, submitted),
             Err(leader) => submitted
                 .reply_to
-                .answer(Answer::unavailable("no leader is known just now", leader)),
+                .answer(Answer::unavailable("no leader is currently known", leader)),
         }
     }
 
@@ -123,7 +123,9 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
         match route.leads {
             Ok(()) => self.enqueue_in_inbox(submitted, route.came),
             Err(leader) => {
-                submitted.reply_to.answer(Answer::unavailable("this node does not lead", leader));
+                submitted
+                    .reply_to
+                    .answer(Answer::unavailable("this node is not the leader", leader));
             }
         }
     }
@@ -173,11 +175,11 @@ impl<RT: AsyncRuntime> CommandRouter<RT> {
             submitted.reply_to.answer(Answer::unavailable("this node has stopped", None));
         } else if let Err((refused, why)) = self.inbox.put(submitted, came) {
             let words = match (why, refused.class) {
-                (Full::Closed, _) => "this node is ending",
-                (Full::ClassFull, Class::Work) => "too many commands wait; try again in a moment",
+                (Full::Closed, _) => "this node is stopping",
+                (Full::ClassFull, Class::Work) => "the command queue is full; try again shortly",
                 (Full::ClassFull, Class::Arrival) => {
-                    "too many commands wait, and new contacts are held back first; try again in a \
-                     moment"
+                    "the command queue is congested, so new contacts are being throttled; try \
+                     again shortly"
                 }
             };
             refused.reply_to.answer(Answer::unavailable(words, None));
@@ -233,7 +235,7 @@ pub async fn ask<RT: AsyncRuntime>(
     match RT::timeout(COMMAND_DEADLINE, answers.recv()).await {
         Ok(Some((_, answer))) => answer,
         // Should not happen: every command gets a response.
-        Ok(None) => Answer::unknown("the node ended before it had an answer"),
-        Err(_) => Answer::unknown("no answer in time"),
+        Ok(None) => Answer::unknown("the node stopped before the outcome was known"),
+        Err(_) => Answer::unknown("no response before the timeout"),
     }
 }

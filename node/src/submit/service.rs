@@ -60,7 +60,8 @@ impl<RT: AsyncRuntime> Commands for CommandsService<RT> {
         request: Request<Streaming<SubmitRequest>>,
     ) -> Result<Response<Self::SubmitStream>, Status> {
         let caller = request.extensions().get::<Caller>().cloned();
-        let caller = caller.ok_or_else(|| Status::unauthenticated("no certificate"))?;
+        let caller =
+            caller.ok_or_else(|| Status::unauthenticated("no client certificate was presented"))?;
         let client = if identity::node_of(&caller.principal).is_some() {
             self.directory.check_peer(Some(&caller), request.metadata())?;
             StreamClient::Node
@@ -136,8 +137,9 @@ impl<RT: AsyncRuntime> Session<RT> {
                 Select3::Second(Ok(Some(_))) if self.responses.is_closed() => return,
                 Select3::Second(Ok(Some(SubmitRequest { commands }))) => {
                     if commands.len() > COMMANDS_PER_MESSAGE_MAX {
-                        let words =
-                            format!("a message has at most {COMMANDS_PER_MESSAGE_MAX} commands");
+                        let words = format!(
+                            "a message may contain at most {COMMANDS_PER_MESSAGE_MAX} commands"
+                        );
                         // If sending fails, the client has disconnected.
                         let _ = self.responses.send(Err(Status::invalid_argument(words))).await;
                         return;
@@ -151,7 +153,10 @@ impl<RT: AsyncRuntime> Session<RT> {
                 // The client has disconnected, so drop its responses.
                 Select3::Second(Err(_)) => return,
                 Select3::Third(number) => {
-                    self.answered((number, Answer::unknown("no answer in time")), &mut outcomes);
+                    self.answered(
+                        (number, Answer::unknown("no response before the timeout")),
+                        &mut outcomes,
+                    );
                 }
             }
             if !outcomes.is_empty()
@@ -184,7 +189,7 @@ impl<RT: AsyncRuntime> Session<RT> {
         };
         let turn_away = |reply_to, answer| self.router.turn_away(reply_to, answer);
         if submission.len() > SUBMISSION_BYTES_MAX {
-            let words = format!("a command has at most {SUBMISSION_BYTES_MAX} bytes");
+            let words = format!("a command may not exceed {SUBMISSION_BYTES_MAX} bytes");
             return turn_away(reply_to, Answer::rejected_locally("malformed", words));
         }
         let mut decoded = match decode_submission(&submission) {
@@ -192,7 +197,8 @@ impl<RT: AsyncRuntime> Session<RT> {
             Err(refusal) => return turn_away(reply_to, Answer::refused(0, &refusal)),
         };
         if decoded.principal != caller.principal {
-            let words = format!("{} may not speak for {}", caller.principal, decoded.principal);
+            let words =
+                format!("{} may not act on behalf of {}", caller.principal, decoded.principal);
             return turn_away(reply_to, Answer::rejected_locally("not-yours", words));
         }
         if let Some(why) = decoded.command.terms().sent_by.not_streamed() {
@@ -207,12 +213,12 @@ impl<RT: AsyncRuntime> Session<RT> {
                 // Report unavailability rather than rejecting, as other nodes may know that it is a
                 // gateway.
                 let words = format!(
-                    "this node knows no {} yet; ask another node, or try again",
+                    "{} is not yet known to this node; try again, or try another node",
                     caller.principal
                 );
                 return turn_away(reply_to, Answer::unavailable(&words, None));
             }
-            let why = "an agent says from which session it acts: the session is missing";
+            let why = "an agent's command must specify its session";
             return turn_away(reply_to, Answer::refused(0, &Rejection::SessionMissing { why }));
         }
         self.put_again.note(number, self.router.ended(&decoded));
@@ -273,7 +279,9 @@ pub fn answer_from_wire(answer: Option<api::Answer>) -> Answer {
         Some(Wire::Committed(Committed { index, reply, .. })) => {
             match reply_from_stored(reply.unwrap_or_default()) {
                 Ok(reply) => Answer::Committed { index, reply },
-                Err(error) => Answer::unknown(&format!("carried out, with a reply that {error}")),
+                Err(error) => Answer::unknown(&format!(
+                    "the command was applied, but its reply is unreadable: {error}"
+                )),
             }
         }
         Some(Wire::Refused(Refused { index, code, message, values })) => {
@@ -283,7 +291,7 @@ pub fn answer_from_wire(answer: Option<api::Answer>) -> Answer {
             Answer::Unavailable { message, leader }
         }
         Some(Wire::Unknown(Unknown { message })) => Answer::Unknown { message },
-        None => Answer::unknown("an answer that this program does not know"),
+        None => Answer::unknown("unrecognised response"),
     }
 }
 

@@ -19,7 +19,9 @@ use crate::text::{Attributes, Notes};
 pub(super) fn contacts() -> Vec<ContactCommand> {
     use ContactCommand as C;
     let (contact, ingress, node) = (contact(), principal(), NodeId(5));
-    let Command::Contact(full) = enqueue().command else { unreachable!("it is an enqueue") };
+    let Command::Contact(full) = enqueue().command else {
+        unreachable!("the sample must be an enqueue command")
+    };
     let held = |token| HeldContact { contact: self::contact(), token };
     let overhear = |how| C::Overhear { contact: self::contact(), phone: phone(), how };
     let called = |outcome| C::ListenerCalled { contact: self::contact(), phone: phone(), outcome };

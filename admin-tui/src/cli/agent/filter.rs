@@ -6,13 +6,13 @@ use proto::api::v1 as api;
 
 use crate::values::{parse_queue, parse_site, parse_skill};
 
-/// Which agents.
+/// Agent filter.
 #[derive(Debug, Args)]
 pub struct AgentFilter {
-    /// Only agents who serve this queue now.
+    /// Only agents currently serving this queue.
     #[arg(long, value_name = "QUEUE", value_parser = parse_queue)]
     pub queue: Option<QueueId>,
-    /// Only agents whose session is at this site, or who are offline and have it as their home site.
+    /// Only agents logged in at this site, and offline agents whose home site it is.
     #[arg(long, value_name = "SITE", value_parser = parse_site)]
     pub site: Option<SiteId>,
     /// Only agents in this state.
@@ -36,16 +36,16 @@ impl AgentFilter {
     }
 }
 
-/// Whether an agent can be offered contacts.
+/// Agent presence.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum PresenceArg {
     /// Not logged in.
     Offline,
     /// Can be offered contacts.
     Ready,
-    /// Cannot.
+    /// Cannot be offered contacts.
     NotReady,
-    /// The session is lost.
+    /// Session lost.
     Unreachable,
 }
 

@@ -26,16 +26,16 @@ const PAGE_SIZE: u32 = 1_000;
 /// Arguments of `quorumcall agent history`.
 #[derive(Debug, Args)]
 pub struct AgentHistoryArgs {
-    /// The agent.
+    /// Agent id.
     #[arg(value_name = "AGENT", value_parser = parse_agent)]
     pub agent: AgentId,
-    /// Of which time.
+    /// Time range.
     #[command(flatten)]
     pub time: TimeArgs,
-    /// Whether it is to be a file.
+    /// File output options.
     #[command(flatten)]
     pub file: FileArgs,
-    /// How to read.
+    /// Read options.
     #[command(flatten)]
     pub read: ReadArgs,
 }
@@ -160,7 +160,7 @@ impl Printable for History {
     fn table(&self) -> String {
         let mut table = Table::new([
             left("FROM"),
-            right("LASTED"),
+            right("LENGTH"),
             left("STATE"),
             left("SITE"),
             left("SET BY"),

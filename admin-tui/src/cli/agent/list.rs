@@ -17,19 +17,19 @@ use crate::values::parse_agent;
 /// Arguments of `quorumcall agent list`.
 #[derive(Debug, Args)]
 pub struct AgentListArgs {
-    /// Which agents.
+    /// Agent filter.
     #[command(flatten)]
     pub filter: AgentFilter,
-    /// Only agents whose id or name contains this text, in any case.
+    /// Only agents whose id or name contains this text (case-insensitive).
     #[arg(long, value_name = "TEXT", default_value = "")]
     pub text: String,
-    /// Shows the page after this id, which the previous page gave.
+    /// Start after this id, as printed by the previous page.
     #[arg(long, value_name = "AGENT", value_parser = parse_agent)]
     pub after: Option<AgentId>,
-    /// The most on a page: 1 to 1,000.
+    /// Maximum number of rows per page: 1 to 1,000.
     #[arg(long, value_name = "N", default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..=1_000))]
     pub limit: u32,
-    /// How to read.
+    /// Read options.
     #[command(flatten)]
     pub read: ReadArgs,
 }
@@ -78,7 +78,7 @@ impl Printable for AgentList {
             right("ANSWERED"),
             right("OCCUPANCY"),
             left("QUEUES"),
-            left("DOES").for_programs(),
+            left("ACTIVITY").for_programs(),
         ]);
         for agent in &self.agents {
             let today = agent.metrics.as_ref().map(AgentMetrics::today);

@@ -20,25 +20,25 @@ use crate::values::{parse_agent, parse_contact, parse_phone, parse_reason, parse
 /// Arguments of `quorumcall agent listen`.
 #[derive(Debug, Args)]
 pub struct AgentListenArgs {
-    /// The agent whose conversation it is.
+    /// Agent to monitor.
     #[arg(value_name = "AGENT", value_parser = parse_agent)]
     pub agent: AgentId,
-    /// The phone to listen from: its name at the PBX of its site, or a number with `+`.
+    /// Phone to monitor from: its name on the site's PBX, or a number starting with `+`.
     #[arg(long, value_name = "PHONE", value_parser = parse_phone)]
     pub phone: PhoneName,
-    /// The site of that phone. Default: where the agent works.
+    /// Site of the monitoring phone. Default: the agent's current site.
     #[arg(long, value_name = "SITE", value_parser = parse_site)]
     pub site: Option<SiteId>,
-    /// Which conversation, if the agent has several.
+    /// Contact to monitor, if the agent has several.
     #[arg(long, value_name = "CONTACT", value_parser = parse_contact)]
     pub contact: Option<ContactId>,
-    /// The agent hears the listener, the customer does not.
+    /// Whisper mode: only the agent can hear you.
     #[arg(long, conflicts_with = "barge")]
     pub whisper: bool,
-    /// Agent and customer hear the listener.
+    /// Barge mode: both the agent and the customer can hear you.
     #[arg(long)]
     pub barge: bool,
-    /// Why, for the audit trail: 1 to 200 bytes.
+    /// Reason to record in the audit log: 1 to 200 bytes.
     #[arg(long, value_name = "TEXT", value_parser = parse_reason)]
     pub reason: Label,
 }

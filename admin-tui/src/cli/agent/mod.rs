@@ -31,30 +31,30 @@ pub(crate) use row::{AgentRow, states};
 pub use show::AgentShowArgs;
 pub use steer::{AgentNotReadyArgs, AgentSteerArgs};
 
-/// What to do with agents.
+/// Agent subcommands.
 #[derive(Debug, Subcommand)]
 pub enum AgentVerb {
-    /// Lists agents by id, a page at a time.
+    /// List agents by id, one page at a time.
     List(AgentListArgs),
-    /// Shows an agent, with skills, queues and contacts.
+    /// Show an agent's skills, queues and contacts.
     Show(AgentShowArgs),
-    /// Lists the states of an agent one by one: ready or not, why, for how long, and who set each.
+    /// Show an agent's state history: each state, its reason, its duration and who set it.
     History(AgentHistoryArgs),
-    /// Lets agents serve another queue, for a while or for good.
+    /// Move agents to another queue, temporarily or permanently.
     ///
-    /// They keep their contacts. A temporary move ends by itself.
+    /// Agents keep their current contacts. A temporary move expires automatically.
     Move(AgentMoveArgs),
-    /// Ends temporary moves before their time: agents serve what they usually do.
+    /// End temporary moves early and return agents to their usual queues.
     EndMove(AgentSteerArgs),
-    /// Lets agents who are logged in be offered contacts.
+    /// Set logged-in agents to ready, so that they are offered contacts.
     Ready(AgentSteerArgs),
-    /// Keeps agents from being offered contacts. Busy agents finish first.
+    /// Set agents to not ready. Busy agents finish their current contacts first.
     NotReady(AgentNotReadyArgs),
-    /// Ends the sessions of agents. What they were offered goes back to its place; their conversations
-    /// go on without them, as orphans.
+    /// Log agents out. Offered contacts return to their queue positions; active conversations
+    /// continue without the agent, as orphans.
     #[command(visible_alias = "logout")]
     LogOut(AgentSteerArgs),
-    /// Listens to an agent's conversation from a phone, which rings.
+    /// Ring your phone to monitor an agent's call.
     #[command(visible_alias = "monitor")]
     Listen(AgentListenArgs),
 }

@@ -21,10 +21,10 @@ use crate::values::parse_agent;
 /// Arguments of `quorumcall agent show`.
 #[derive(Debug, Args)]
 pub struct AgentShowArgs {
-    /// The agent.
+    /// Agent id.
     #[arg(value_name = "AGENT", value_parser = parse_agent)]
     pub agent: AgentId,
-    /// How to read.
+    /// Read options.
     #[command(flatten)]
     pub read: ReadArgs,
 }
@@ -66,7 +66,7 @@ impl Printable for AgentDetails {
             true => facts
                 .fact("presence", agent.presence_text())
                 .fact("since", ago(agent.since_ms, now_ms))
-                .fact("does", agent.contact_activity_text(now_ms)),
+                .fact("activity", agent.contact_activity_text(now_ms)),
             false => facts
                 .fact("state", agent.state_text())
                 .fact("since", ago(agent.doing_since_ms, now_ms)),
@@ -97,12 +97,12 @@ impl Printable for AgentDetails {
         if let Some(today) = agent.metrics.as_ref().map(AgentMetrics::today) {
             facts
                 .fact("answered today", today.answered.to_string())
-                .fact("let ring today", today.rona.to_string())
+                .fact("missed today", today.rona.to_string())
                 .fact("declined today", today.declined.to_string())
                 .fact("occupancy today", percent(today.occupancy()));
         }
         if let Some(outgoing) = &agent.outgoing {
-            facts.fact("called today", outgoing.words());
+            facts.fact("outbound today", outgoing.words());
         }
         facts.fact("revision", agent.revision.to_string());
         let mut work = Table::new([left("CONTACT"), left("STAGE"), left("QUEUE")]);

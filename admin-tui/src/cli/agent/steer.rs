@@ -29,10 +29,10 @@ use crate::values::parse_reason;
 /// Arguments of `quorumcall agent ready`, `log-out` and `end-move`.
 #[derive(Debug, Args)]
 pub struct AgentSteerArgs {
-    /// Who is meant.
+    /// Agents to change.
     #[command(flatten)]
     pub who: AgentSelectionArgs,
-    /// Whether, and why.
+    /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
 }
@@ -40,13 +40,14 @@ pub struct AgentSteerArgs {
 /// Arguments of `quorumcall agent not-ready`.
 #[derive(Debug, Args)]
 pub struct AgentNotReadyArgs {
-    /// Who is meant.
+    /// Agents to change.
     #[command(flatten)]
     pub who: AgentSelectionArgs,
-    /// The reason that agents and boards see: `training`, 1 to 200 bytes. Default: --reason.
+    /// Not-ready reason shown to agents and on dashboards, such as `training`: 1 to 200 bytes.
+    /// Default: --reason.
     #[arg(long, value_name = "TEXT", value_parser = parse_reason)]
     pub for_reason: Option<Label>,
-    /// Whether, and why.
+    /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
 }
@@ -382,7 +383,7 @@ impl Printable for AgentPlan {
             left("STATE").wrappable().human_only(),
             left("PRESENCE").wrappable().for_programs(),
             right("CONTACTS"),
-            left("THEN").wrappable(),
+            left("AFTER").wrappable(),
             left("OUTCOME"),
         ]);
         for row in &self.agents {
@@ -396,7 +397,7 @@ impl Printable for AgentPlan {
                 row.outcome.words(),
             ]);
         }
-        format!("{}\n{}", table.text("no agent matches"), self.freshness.line())
+        format!("{}\n{}", table.text("no matching agents"), self.freshness.line())
     }
 }
 

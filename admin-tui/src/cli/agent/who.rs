@@ -17,19 +17,19 @@ pub(super) const AGENTS_MAX: usize = 1_000;
 /// The page size for listing agents.
 const PAGE: u32 = 1_000;
 
-/// Who is meant.
+/// Agents to change.
 #[derive(Debug, Args)]
 #[command(group(ArgGroup::new("who").required(true).multiple(true)
     .args(["agents", "queue", "site", "presence", "skill"])))]
 pub struct AgentSelectionArgs {
-    /// The agents: by name, or all that the filters select.
+    /// Agent ids. Omit them to select agents with the filters.
     #[arg(
         value_name = "AGENT",
         value_parser = parse_agent,
         conflicts_with_all = ["queue", "site", "presence", "skill"]
     )]
     pub agents: Vec<AgentId>,
-    /// The filters.
+    /// Filters.
     #[command(flatten)]
     pub filter: AgentFilter,
 }

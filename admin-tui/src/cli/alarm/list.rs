@@ -111,12 +111,12 @@ impl Printable for AlarmList {
         let mut table = Table::new([
             left("ALARM"),
             left("SEVERITY"),
-            right("FOR"),
-            left("KNOWN TO").for_programs(),
+            right("AGE"),
+            left("ACKED BY").for_programs(),
             // Includes the time since the acknowledgement.
-            left("KNOWN TO").human_only(),
+            left("ACKED BY").human_only(),
             left("SHELVED"),
-            left("WHAT"),
+            left("DETAIL"),
             // Human-readable output shows notes below the table.
             left("NOTE").for_programs(),
         ]);
@@ -149,8 +149,8 @@ impl Printable for AlarmList {
         }
         // Only a leader with a quorum raises alarms.
         let nothing = match (self.freshness.hears_a_leader(), &self.closed_queues[..]) {
-            (false, _) => "what is wrong now is not known",
-            (true, []) => "nothing is wrong",
+            (false, _) => "alarm status is unknown",
+            (true, []) => "no active alarms",
             (true, _) => "no alarms",
         };
         let mut text = table.text(nothing);

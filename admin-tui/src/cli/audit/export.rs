@@ -28,16 +28,17 @@ use crate::terminal::Terminal;
 /// Arguments of `quorumcall audit export`.
 #[derive(Debug, Args)]
 pub struct AuditExportArgs {
-    /// The file. One that is there goes on where it ended. `-` is standard output.
+    /// Output file; an existing export is resumed. `-` is standard output.
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
-    /// Writes each act as a line for syslog.
+    /// Write each entry as a syslog line.
     #[arg(long)]
     pub syslog: bool,
-    /// Also sends new acts to this log server: `/dev/log`, or HOST:PORT by TCP.
+    /// Also send new entries to this syslog server: `/dev/log`, or HOST:PORT over TCP.
     #[arg(long, value_name = "SERVER")]
     pub send_to: Option<String>,
-    /// Continues after the entry recorded in this file, and updates it. Default: `.NAME.cursor` beside a regular file.
+    /// File that records the last exported entry, to resume from. Default: `.NAME.cursor` next to a
+    /// regular output file.
     #[arg(long, value_name = "FILE")]
     pub cursor_file: Option<PathBuf>,
 }

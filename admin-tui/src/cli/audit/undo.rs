@@ -24,13 +24,13 @@ use crate::terminal::Terminal;
 /// Arguments of `quorumcall audit undo`.
 #[derive(Debug, Args)]
 pub struct AuditUndoArgs {
-    /// The id of a request of the act, or the beginning that all of them have.
+    /// Id of one of the action's requests, or the prefix that they share.
     #[arg(value_name = "ID", value_parser = parse_request)]
     pub request: String,
-    /// How far back to look for it, by the cluster's time.
+    /// How far back to search, in cluster time.
     #[arg(long, value_name = "DURATION", value_parser = parse_since, default_value = "24h")]
     pub since: u64,
-    /// Whether, and why.
+    /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
 }
@@ -149,7 +149,7 @@ fn failure(sent: &Sent) -> Option<Failure> {
 impl Printable for UndoPlan {
     fn table(&self) -> String {
         let mut table =
-            Table::new([left("ACT"), left("TAKEN BACK BY").wrappable(), left("OUTCOME")]);
+            Table::new([left("ACTION"), left("UNDO WITH").wrappable(), left("OUTCOME")]);
         for UndoItem { command, subject, undo, changed_by, outcome, .. } in &self.acts {
             table.row([
                 format!("{command} {subject}").trim_end().to_owned(),
@@ -162,7 +162,7 @@ impl Printable for UndoPlan {
         }
         let more: String =
             self.consequences.iter().map(|text| format!("{}\n", plain(text))).collect();
-        format!("{}{more}\n{}", table.text("no acts"), self.freshness.line())
+        format!("{}{more}\n{}", table.text("no audit entries"), self.freshness.line())
     }
 }
 

@@ -29,7 +29,7 @@ const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
 /// Arguments of `quorumcall audit verify`.
 #[derive(Debug, Args)]
 pub struct AuditVerifyArgs {
-    /// The export, or its rotated files in any order, plain or gzipped. `-` is standard input.
+    /// Export file, or its rotated files in any order, plain or gzipped. `-` is standard input.
     #[arg(value_name = "FILE", required = true)]
     pub files: Vec<PathBuf>,
 }

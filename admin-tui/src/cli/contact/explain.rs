@@ -378,11 +378,11 @@ impl Printable for Story {
         }
         text.push('\n');
         if self.with_agents {
-            let mut table = Table::new([left("AGENT"), left("EXCLUDED BY"), left("ABOUT")]);
+            let mut table = Table::new([left("AGENT"), left("EXCLUDED BY"), left("DETAILS")]);
             for ExcludedAgent { agent, rule, about } in &self.agents {
                 table.row([agent.clone(), language::text(rule).into_owned(), about.clone()]);
             }
-            text.push_str(&table.text("no agent is excluded"));
+            text.push_str(&table.text("no agents are excluded"));
             text.push('\n');
         }
         text + &self.freshness.line()

@@ -16,47 +16,47 @@ use crate::values::{parse_queue, parse_site};
 /// Arguments of `quorumcall contact list`.
 #[derive(Debug, Args)]
 pub struct ContactListArgs {
-    /// Only contacts of this queue.
+    /// Only contacts in this queue.
     #[arg(long, value_name = "QUEUE", value_parser = parse_queue)]
     pub queue: Option<QueueId>,
     /// Only contacts whose media is at this site.
     #[arg(long, value_name = "SITE", value_parser = parse_site)]
     pub site: Option<SiteId>,
-    /// Only contacts in this stage.
+    /// Only contacts at this stage.
     #[arg(long, value_enum)]
     pub stage: Option<StageArg>,
-    /// Only contacts whose id contains this text, in any case.
+    /// Only contacts whose id contains this text (case-insensitive).
     #[arg(long, value_name = "TEXT", default_value = "")]
     pub text: String,
-    /// Skips this number of matching contacts.
+    /// Number of matching contacts to skip.
     #[arg(long, value_name = "N", default_value_t = 0)]
     pub skip: u64,
-    /// The most on a page: 1 to 1,000.
+    /// Maximum number of rows per page: 1 to 1,000.
     #[arg(long, value_name = "N", default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..=1_000))]
     pub limit: u32,
-    /// How to read.
+    /// Read options.
     #[command(flatten)]
     pub read: ReadArgs,
 }
 
-/// Where a contact is in its life.
+/// Contact lifecycle stage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum StageArg {
-    /// A callback whose time has not come.
+    /// Callback that is not yet due.
     Scheduled,
-    /// Waiting in its place.
+    /// Waiting in a queue.
     Queued,
-    /// Its ingress is gone.
+    /// Waiting, with its ingress disconnected.
     Stranded,
     /// Offered to an agent.
     Offered,
-    /// The agent takes it; the two are being connected.
+    /// Accepted by the agent and being connected.
     Accepted,
     /// In conversation.
     Connected,
     /// On hold.
     Held,
-    /// The agent wraps up.
+    /// In wrap-up.
     WrapUp,
 }
 

@@ -28,28 +28,28 @@ pub(in crate::cli) use record::{Attribute, Record, add_multiline_fact};
 pub(in crate::cli) use show::Live;
 pub use steer::{ContactMoveArgs, ContactRemoveArgs};
 
-/// What to do with contacts.
+/// Contact subcommands.
 #[derive(Debug, Subcommand)]
 pub enum ContactVerb {
-    /// Lists live contacts by their place in the queue, a page at a time.
+    /// List active contacts in queue order, one page at a time.
     List(ContactListArgs),
-    /// Shows a contact: live, or its records.
+    /// Show an active contact, or the records of a closed one.
     Show(ContactShowArgs),
-    /// Explains why a contact is where it is, and what happens next.
+    /// Explain a contact's routing state and what happens next.
     Explain(ContactExplainArgs),
-    /// Lets a contact that nobody has answered wait in another queue; it keeps its arrival.
+    /// Move an unanswered contact to another queue, keeping its arrival time.
     Move(ContactMoveArgs),
-    /// Turns away a contact that nobody has answered.
+    /// Reject an unanswered contact and remove it from its queue.
     Remove(ContactRemoveArgs),
 }
 
 /// Arguments of `quorumcall contact show`.
 #[derive(Debug, Args)]
 pub struct ContactShowArgs {
-    /// The contact.
+    /// Contact id.
     #[arg(value_name = "CONTACT", value_parser = parse_contact)]
     pub contact: ContactId,
-    /// How to read.
+    /// Read options.
     #[command(flatten)]
     pub read: ReadArgs,
 }
@@ -57,13 +57,13 @@ pub struct ContactShowArgs {
 /// Arguments of `quorumcall contact explain`.
 #[derive(Debug, Args)]
 pub struct ContactExplainArgs {
-    /// The contact.
+    /// Contact id.
     #[arg(value_name = "CONTACT", value_parser = parse_contact)]
     pub contact: ContactId,
-    /// Names the excluded agents, up to 1,000, each with the first rule that excludes them.
+    /// List up to 1,000 excluded agents, each with the first rule that excludes them.
     #[arg(long)]
     pub agents: bool,
-    /// How to read.
+    /// Read options.
     #[command(flatten)]
     pub read: ReadArgs,
 }

@@ -27,13 +27,13 @@ pub(super) fn repeats(said: &Amendment, record: &ClosedContact) -> bool {
 pub(super) fn later(said: &Amendment) -> String {
     let mut facts = Facts::default();
     if let Some(score) = said.csat {
-        facts.fact("customer's opinion", tr!("contact-survey-score", score));
+        facts.fact("customer rating", tr!("contact-survey-score", score));
     }
     if let Some(number) = &said.passed_out {
-        facts.fact("passed on to", number);
+        facts.fact("transferred to", number);
     }
     if let Some(disposition) = &said.disposition {
-        facts.fact("noted later", disposition);
+        facts.fact("later disposition", disposition);
     }
     if let Some(resolved) = said.resolved {
         facts.fact("resolved", yes_or_no(resolved));

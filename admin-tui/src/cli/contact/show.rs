@@ -129,7 +129,7 @@ impl Printable for ContactDetails {
                 facts.fact("waited", duration(waited));
             }
             if let Some(ahead) = live.ahead {
-                facts.fact("ahead of it", ahead.to_string());
+                facts.fact("contacts ahead", ahead.to_string());
             }
             facts.fact("step", (u64::from(live.step) + 1).to_string());
             if let Some(with) = &live.with {

@@ -29,13 +29,13 @@ use crate::values::{parse_contact, parse_queue};
 /// Arguments of `quorumcall contact move`.
 #[derive(Debug, Args)]
 pub struct ContactMoveArgs {
-    /// The contact.
+    /// Contact id.
     #[arg(value_name = "CONTACT", value_parser = parse_contact)]
     pub contact: ContactId,
-    /// The queue that it moves to.
+    /// Destination queue.
     #[arg(long, value_name = "QUEUE", value_parser = parse_queue)]
     pub to: QueueId,
-    /// Whether, and why.
+    /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
 }
@@ -43,10 +43,10 @@ pub struct ContactMoveArgs {
 /// Arguments of `quorumcall contact remove`.
 #[derive(Debug, Args)]
 pub struct ContactRemoveArgs {
-    /// The contact.
+    /// Contact id.
     #[arg(value_name = "CONTACT", value_parser = parse_contact)]
     pub contact: ContactId,
-    /// Whether, and why.
+    /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
 }

@@ -16,24 +16,23 @@ use crate::options::Options;
 use crate::output::{Printable, Table, left, print, whole};
 use crate::values::parse_context;
 
-/// What to do with contexts.
+/// Context subcommands.
 #[derive(Debug, Subcommand)]
 pub enum ContextVerb {
-    /// Saves an identity and the addresses of nodes under a name: those of --identity and
-    /// --endpoint.
+    /// Save the --identity and --endpoint values as a named context.
     Add(ContextArgs),
-    /// Makes a context the default of all commands.
+    /// Set the default context for all commands.
     Use(ContextArgs),
-    /// The contexts, by name; the one in use is marked.
+    /// List contexts, marking the current one.
     List,
-    /// Removes a context. The file of its identity stays.
+    /// Remove a context, keeping its identity file.
     Remove(ContextArgs),
 }
 
 /// Arguments of `quorumcall context add`, `use` and `remove`.
 #[derive(Debug, Args)]
 pub struct ContextArgs {
-    /// The name of the context.
+    /// Context name.
     #[arg(value_name = "NAME", value_parser = parse_context)]
     pub name: String,
 }

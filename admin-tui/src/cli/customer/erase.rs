@@ -26,13 +26,14 @@ use crate::values::parse_customer;
 /// Arguments of `quorumcall customer erase`.
 #[derive(Debug, Args)]
 pub struct CustomerEraseArgs {
-    /// The number, as +380441234567, or the id that the front end gave.
+    /// Phone number (+380441234567), or the customer id assigned by the ingress.
     #[arg(value_name = "CUSTOMER", value_parser = parse_customer)]
     pub customer: String,
-    /// Writes the list of all erased customers there afterwards, for `node restore --erased`. Keep it outside the cluster.
+    /// File to which the updated erasure list is written, for `node restore --erased`. Store it
+    /// outside the cluster.
     #[arg(long, value_name = "FILE", env = "QUORUMCALL_ERASED")]
     pub erased: Option<PathBuf>,
-    /// Whether, and why.
+    /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
 }

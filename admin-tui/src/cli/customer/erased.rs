@@ -20,10 +20,10 @@ use crate::values::parse_customer;
 /// Arguments of `quorumcall customer erased`.
 #[derive(Debug, Args)]
 pub struct CustomerErasedArgs {
-    /// Shows instead when this customer was erased, by whom and why.
+    /// Show when this customer was erased, by whom and why, instead of the list.
     #[arg(long, value_name = "CUSTOMER", value_parser = parse_customer)]
     pub proof: Option<String>,
-    /// How to read.
+    /// Read options.
     #[command(flatten)]
     pub read: ReadArgs,
 }
@@ -122,7 +122,7 @@ impl Printable for ErasureProof {
                 facts.fact("erased", tr!("customer-erased-audit-expired"));
             }
         }
-        facts.fact("in the audit trail", format!("customer erase {}", self.customer));
+        facts.fact("in the audit log", format!("customer erase {}", self.customer));
         let warning = may_lack(self.incomplete).map(|warning| format!("{warning}\n"));
         facts.text() + &warning.unwrap_or_default()
     }

@@ -41,59 +41,62 @@ use crate::output::{Freshness, Printable, Table, duration, incomplete, left, pri
 use crate::terminal::Terminal;
 use crate::values::{parse_reason, parse_site, parse_span};
 
-/// What to do with drills.
+/// Drill subcommands.
 #[derive(Debug, Subcommand)]
 pub enum DrillVerb {
-    /// Rehearses a failure, after showing what that means, and reports what was measured.
+    /// Run a failure drill after previewing its impact, and report the results.
     #[command(subcommand)]
     Run(DrillRun),
-    /// The last drills, the oldest first.
+    /// List recent drills, oldest first.
     List(ReadArgs),
-    /// The report of a drill: Markdown, or JSON with `-o json`.
+    /// Show a drill report as Markdown, or as JSON with `-o json`.
     Show(DrillShowArgs),
-    /// Ends the failure of a drill before its time: its city comes back within seconds.
+    /// Abort a drill; the site reconnects within seconds.
     Abort(DrillAbortArgs),
 }
 
-/// What fails.
+/// Drill scenarios.
 #[derive(Debug, Subcommand)]
 pub enum DrillRun {
-    /// Rehearses the loss of a city: its nodes cut themselves off for a set time, then return by
-    /// themselves.
+    /// Simulate the loss of a site: its nodes disconnect for a set time, then reconnect
+    /// automatically.
     ///
-    /// The drill ends by itself, also when this program has ended. Ctrl-C only stops watching it.
+    /// The drill ends automatically, even if this command exits. Ctrl-C only stops the progress
+    /// output.
     SiteLoss(SiteLossArgs),
 }
 
 /// Arguments of `quorumcall drill run site-loss`.
 #[derive(Debug, Args)]
 pub struct SiteLossArgs {
-    /// The city.
+    /// Site to take down.
     #[arg(long, value_name = "SITE", value_parser = parse_site)]
     pub site: SiteId,
-    /// For how long: 10s to 1h. Default: `2m`.
+    /// Duration of the fault: 10s to 1h. Default: `2m`.
     #[arg(long, value_name = "DURATION", value_parser = parse_drill_span)]
     pub duration: Option<Millis>,
-    /// What the drill should show: 1 to 200 bytes.
+    /// Objective of the drill: 1 to 200 bytes.
     #[arg(long, value_name = "TEXT", value_parser = parse_reason)]
     pub objective: Option<Label>,
-    /// Ends the drill early: `longest-wait=60s`, `service-level=80%`; repeatable. It always ends
-    /// when another voter or city does not answer.
+    /// Abort condition, such as `longest-wait=60s` or `service-level=80%`; repeatable. A drill
+    /// always aborts if another voter or site becomes unreachable.
     #[arg(long = "abort-if", value_name = "RULE", value_parser = parse_rule)]
     pub abort_if: Vec<Rule>,
-    /// Cuts the city off instead of losing it: it serves its own callers meanwhile, and hands them back.
+    /// Partition the site instead of taking it down: it serves its own callers in island mode, then
+    /// merges.
     #[arg(long)]
     pub island: bool,
-    /// Runs the drill even if agents elsewhere cannot handle the work.
+    /// Run the drill even if it would overload the agents at other sites.
     #[arg(long)]
     pub accept_load: bool,
-    /// Revision of the plan that you looked at. Refused if the object has changed since.
+    /// Revision of the plan that you reviewed. The command is rejected if the object has changed
+    /// since.
     #[arg(long, value_name = "REVISION")]
     pub expected: Option<u64>,
-    /// Does not wait for the end of the drill.
+    /// Do not wait for the drill to finish.
     #[arg(long)]
     pub no_wait: bool,
-    /// Whether, and why.
+    /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
 }
@@ -110,10 +113,10 @@ pub enum Rule {
 /// Arguments of `quorumcall drill show`.
 #[derive(Debug, Args)]
 pub struct DrillShowArgs {
-    /// The number of the drill; the last one if it is left out.
+    /// Drill number. Default: the latest drill.
     #[arg(value_name = "ID", default_value = "0", hide_default_value = true)]
     pub drill: u64,
-    /// How to read.
+    /// Read options.
     #[command(flatten)]
     pub read: ReadArgs,
 }
@@ -121,10 +124,10 @@ pub struct DrillShowArgs {
 /// Arguments of `quorumcall drill abort`.
 #[derive(Debug, Args)]
 pub struct DrillAbortArgs {
-    /// The number of the drill.
+    /// Drill number.
     #[arg(value_name = "ID", value_parser = clap::value_parser!(u64).range(1..))]
     pub drill: u64,
-    /// Whether, and why.
+    /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
 }
@@ -240,8 +243,8 @@ impl Printable for DrillList {
         let mut table = Table::new([
             right("DRILL"),
             left("SITE"),
-            left("BEGAN"),
-            right("LASTED"),
+            left("STARTED"),
+            right("LENGTH"),
             left("STATE"),
             left("BY"),
             left("OBJECTIVE"),

@@ -32,14 +32,14 @@ const CODE_CHARS_MIN: usize = 3;
 /// Arguments of `quorumcall find`.
 #[derive(Debug, Args)]
 pub struct FindArgs {
-    /// What is remembered: the last digits of a number, a time (10:42), a day (yesterday, 2026-12-20), a part of a name in
-    /// Cyrillic or Latin letters, an id or a code. All of it must fit.
+    /// Search terms, all of which must match: the last digits of a number, a time (10:42), a day
+    /// (yesterday, 2026-12-20), part of a name in Cyrillic or Latin letters, an id or a code.
     #[arg(value_name = "WORD", required = true)]
     pub words: Vec<String>,
-    /// How long ago contacts may have been closed, if no time is among the words.
+    /// How far back to search closed contacts, unless the search terms include a time.
     #[arg(long, value_name = "DURATION", value_parser = parse_span, default_value = "7d")]
     pub within: Millis,
-    /// How to read.
+    /// Read options.
     #[command(flatten)]
     pub read: ReadArgs,
 }
@@ -190,7 +190,7 @@ fn others(
 
 /// The text shown when there are no results.
 pub(crate) const NO_RESULTS: &str =
-    "nothing was found; a day looks further back: `find 0138 2026-12-20`";
+    "no results; add a day to search further back: `find 0138 2026-12-20`";
 
 impl Printable for Found {
     fn table(&self) -> String {

@@ -225,7 +225,7 @@ impl Printable for IssuePlan {
         let mut facts = Facts::default();
         facts.fact("plan", plan).fact("roles", roles).fact("new identity", &self.file);
         for certificate in &self.certificates {
-            facts.fact("stays good", certificate.text());
+            facts.fact("remains valid", certificate.text());
         }
         facts.text()
     }

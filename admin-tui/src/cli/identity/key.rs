@@ -24,27 +24,27 @@ use crate::values::parse_reason;
 /// The number of hash digits in a key's short id.
 const ID_DIGITS: usize = 12;
 
-/// What to do with keys of programs.
+/// API key subcommands.
 #[derive(Debug, Subcommand)]
 pub enum KeyVerb {
-    /// Makes a key with which a program uses HTTP, and shows it only once.
+    /// Create an API key for an HTTP client. The key is shown only once.
     Add(KeyAddArgs),
-    /// Lists the keys with their owners.
+    /// List keys and their owners.
     List(ReadArgs),
-    /// Revokes a key: the next request with it is refused.
+    /// Revoke an API key, with immediate effect.
     Revoke(KeyRevokeArgs),
 }
 
 /// Arguments of `quorumcall identity key add`.
 #[derive(Debug, Args)]
 pub struct KeyAddArgs {
-    /// The name of the program.
+    /// Principal that the client authenticates as.
     #[arg(value_name = "PRINCIPAL", value_parser = parse_principal)]
     pub principal: PrincipalId,
-    /// What the key is for: the audit trail names it.
+    /// Name describing the key's purpose, shown in the audit log.
     #[arg(long, value_name = "TEXT", value_parser = parse_reason)]
     pub name: Label,
-    /// For how long, and whether it is done.
+    /// Validity and dry-run options.
     #[command(flatten)]
     pub grant: GrantArgs,
 }
@@ -52,10 +52,10 @@ pub struct KeyAddArgs {
 /// Arguments of `quorumcall identity key revoke`.
 #[derive(Debug, Args)]
 pub struct KeyRevokeArgs {
-    /// The id that `list` shows, or the key itself.
+    /// Key id as shown by `list`, or the key itself.
     #[arg(value_name = "ID|KEY")]
     pub key: String,
-    /// Whether it may be done, and why.
+    /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
 }

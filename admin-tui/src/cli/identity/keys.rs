@@ -26,16 +26,16 @@ use crate::values::parse_reason;
 const PAGE_SIZE: u32 = 1_000;
 const DAY_MS: u64 = 86_400_000;
 
-/// For how long a new key is valid, and whether it is added.
+/// Validity and dry-run options for a new key.
 #[derive(Debug, Args)]
 pub struct GrantArgs {
-    /// For how many days: 1 to 3650 [default: until it is revoked].
+    /// Validity in days: 1 to 3650 [default: until revoked].
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=3_650))]
     pub days: Option<u32>,
-    /// Why, for the audit trail: 1 to 200 bytes.
+    /// Reason to record in the audit log: 1 to 200 bytes.
     #[arg(long, value_name = "TEXT", value_parser = parse_reason)]
     pub reason: Option<Label>,
-    /// Shows what the key would permit, and adds none.
+    /// Show the access that the key would grant, without adding it.
     #[arg(long)]
     pub dry_run: bool,
 }

@@ -158,9 +158,9 @@ impl Printable for IdentityList {
             left("ROLES"),
             left("CERTIFICATE"),
             right("EXPIRES"),
-            left("NOT LISTED"),
+            left("UNLISTED"),
             right("SESSIONS"),
-            left("ONLY"),
+            left("SCOPE"),
         ]);
         for row in &self.identities {
             let who = [row.principal.clone(), fixed(row.kind).into(), format_roles(&row.roles)];

@@ -34,28 +34,28 @@ use crate::values::{parse_reason, slug};
 /// The default validity of a certificate, in days.
 const DAYS: &str = "365";
 
-/// What to do with identities of people and machines.
+/// Identity subcommands.
 #[derive(Debug, Subcommand)]
 pub enum IdentityVerb {
-    /// Issues a certificate, and writes the identity to a file.
+    /// Issue a certificate and write the identity to a file.
     ///
-    /// The key is made on this machine and never leaves it. Anyone with the file can act under
-    /// its name.
+    /// The private key is generated on this machine and never leaves it. Anyone with the file can
+    /// authenticate as its principal.
     Issue(IdentityIssueArgs),
-    /// Lists principals with roles or certificates by name.
+    /// List principals that have roles or certificates, by name.
     List(ReadArgs),
-    /// Revokes certificates: connections that use them end at once.
+    /// Revoke certificates and close their connections immediately.
     Revoke(IdentityRevokeArgs),
-    /// Issues a certificate, and revokes all others of the name.
+    /// Issue a new certificate and revoke the principal's other certificates.
     Rotate(IdentityRotateArgs),
-    /// Makes a link by which a person chooses a password, and shows it only once.
+    /// Create an invitation link for setting a password. The link is shown only once.
     Invite(InviteArgs),
-    /// Deletes a person's password, and ends the sessions that began by it.
+    /// Delete a user's password and end the sessions started with it.
     DeletePassword(DeletePasswordArgs),
-    /// Keys by which programs come in over HTTP.
+    /// Manage API keys for HTTP clients.
     #[command(subcommand)]
     Key(KeyVerb),
-    /// SSH keys by which people come in on the machines of nodes.
+    /// Manage SSH keys for logging in on node hosts.
     #[command(subcommand)]
     SshKey(SshKeyVerb),
 }
@@ -63,13 +63,13 @@ pub enum IdentityVerb {
 /// Arguments of `quorumcall identity issue`.
 #[derive(Debug, Args)]
 pub struct IdentityIssueArgs {
-    /// Whom and where.
+    /// Principal and output file.
     #[command(flatten)]
     pub new: NewArgs,
-    /// Why, for the audit trail: 1 to 200 bytes.
+    /// Reason to record in the audit log: 1 to 200 bytes.
     #[arg(long, value_name = "TEXT", value_parser = parse_reason)]
     pub reason: Option<Label>,
-    /// Shows what is known of the name, and issues nothing.
+    /// Show the principal's roles and certificates without issuing one.
     #[arg(long)]
     pub dry_run: bool,
 }
@@ -77,24 +77,24 @@ pub struct IdentityIssueArgs {
 /// Arguments of `quorumcall identity rotate`.
 #[derive(Debug, Args)]
 pub struct IdentityRotateArgs {
-    /// Whom and where.
+    /// Principal and output file.
     #[command(flatten)]
     pub new: NewArgs,
-    /// Whether it may be done, and why.
+    /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
 }
 
-/// A new identity.
+/// Options for a new identity.
 #[derive(Debug, Args)]
 pub struct NewArgs {
-    /// The name of the person or the machine.
+    /// Name of the user or machine.
     #[arg(value_name = "PRINCIPAL", value_parser = parse_principal)]
     pub principal: PrincipalId,
-    /// The file to write.
+    /// Output file.
     #[arg(long, value_name = "FILE")]
     pub out: PathBuf,
-    /// For how many days: 1 to 3650.
+    /// Validity in days: 1 to 3650.
     #[arg(
         long,
         value_name = "N",
@@ -102,7 +102,7 @@ pub struct NewArgs {
         default_value = DAYS
     )]
     pub days: u32,
-    /// Replaces the file if it exists.
+    /// Overwrite the file if it exists.
     #[arg(long)]
     pub replace: bool,
 }
@@ -110,14 +110,14 @@ pub struct NewArgs {
 /// Arguments of `quorumcall identity revoke`.
 #[derive(Debug, Args)]
 pub struct IdentityRevokeArgs {
-    /// The name of the person or the machine.
+    /// Name of the user or machine.
     #[arg(value_name = "PRINCIPAL", value_parser = parse_principal)]
     pub principal: PrincipalId,
-    /// Revokes only the certificate with this serial number, in hex: all 32 digits, or the first
-    /// ones of a listed certificate.
+    /// Revoke only the certificate with this hexadecimal serial number: all 32 digits, or a prefix
+    /// for a listed certificate.
     #[arg(long, value_name = "SERIAL", value_parser = parse_serial)]
     pub serial: Option<String>,
-    /// Whether it may be done, and why.
+    /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
 }

@@ -31,10 +31,11 @@ const VALIDITY_MIN: Millis = Millis::minutes(5);
 /// Arguments of `quorumcall identity invite`.
 #[derive(Debug, Args)]
 pub struct InviteArgs {
-    /// The name of the person or the machine.
+    /// Name of the user or machine.
     #[arg(value_name = "PRINCIPAL", value_parser = parse_principal)]
     pub principal: PrincipalId,
-    /// How long the link is valid, 5m to 30d, or until when: 18:00, 'tomorrow 8:00', 2027-02-01T12:00.
+    /// Validity of the link (5m to 30d) or its expiry time (18:00, 'tomorrow 8:00',
+    /// 2027-02-01T12:00).
     #[arg(
         long = "for",
         visible_alias = "until",
@@ -44,13 +45,13 @@ pub struct InviteArgs {
         overrides_with = "valid"
     )]
     pub valid: Length,
-    /// The address of the pages that the person opens, such as `https://kyiv.desk.example`.
+    /// URL of the web app, such as `https://kyiv.desk.example`.
     #[arg(long, value_name = "URL", value_parser = parse_address)]
     pub address: Option<String>,
-    /// Why, for the audit trail: 1 to 200 bytes.
+    /// Reason to record in the audit log: 1 to 200 bytes.
     #[arg(long, value_name = "TEXT", value_parser = parse_reason)]
     pub reason: Option<Label>,
-    /// Shows what the link would permit, and makes none.
+    /// Show the access that the link would grant, without creating it.
     #[arg(long)]
     pub dry_run: bool,
 }
@@ -58,10 +59,10 @@ pub struct InviteArgs {
 /// Arguments of `quorumcall identity delete-password`.
 #[derive(Debug, Args)]
 pub struct DeletePasswordArgs {
-    /// The name of the person or the machine.
+    /// Name of the user or machine.
     #[arg(value_name = "PRINCIPAL", value_parser = parse_principal)]
     pub principal: PrincipalId,
-    /// Whether it may be done, and why.
+    /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
 }
@@ -104,7 +105,7 @@ impl Printable for InvitationReport {
         facts
             .fact("plan", tr!("invite-plan", principal))
             .fact("roles", roles)
-            .fact("good for", duration(self.valid.0));
+            .fact("valid for", duration(self.valid.0));
         facts.text()
     }
 }

@@ -22,30 +22,30 @@ use crate::output::{Freshness, Printable, print};
 use crate::terminal::Terminal;
 use crate::values::parse_reason;
 
-/// What to do with SSH keys.
+/// SSH key subcommands.
 #[derive(Debug, Subcommand)]
 pub enum SshKeyVerb {
-    /// Registers an SSH key: its holder can log in as this person on every machine with a node.
+    /// Register an SSH key for logging in as this user on every node host.
     Add(SshKeyAddArgs),
-    /// Lists the keys with their owners.
+    /// List keys and their owners.
     List(ReadArgs),
-    /// Revokes an SSH key: its connections end at once.
+    /// Revoke an SSH key and close its connections immediately.
     Revoke(SshKeyRevokeArgs),
 }
 
 /// Arguments of `quorumcall identity ssh-key add`.
 #[derive(Debug, Args)]
 pub struct SshKeyAddArgs {
-    /// The name of the person.
+    /// User name.
     #[arg(value_name = "PRINCIPAL", value_parser = parse_principal)]
     pub principal: PrincipalId,
-    /// The public key: the line in a `.pub` file.
+    /// Public key: the contents of a `.pub` file.
     #[arg(long, value_name = "KEY", value_parser = parse_key)]
     pub key: Key,
-    /// What the owner calls it [default: the comment of the key].
+    /// Name of the key [default: the key's comment].
     #[arg(long, value_name = "TEXT", value_parser = parse_reason)]
     pub name: Option<Label>,
-    /// For how long, and whether it is done.
+    /// Validity and dry-run options.
     #[command(flatten)]
     pub grant: GrantArgs,
 }
@@ -53,10 +53,10 @@ pub struct SshKeyAddArgs {
 /// Arguments of `quorumcall identity ssh-key revoke`.
 #[derive(Debug, Args)]
 pub struct SshKeyRevokeArgs {
-    /// The key, or its fingerprint as `list` and `ssh-add -l` show it.
+    /// Public key, or its fingerprint as shown by `list` or `ssh-add -l`.
     #[arg(value_name = "KEY|FINGERPRINT")]
     pub key: String,
-    /// Whether it may be done, and why.
+    /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
 }

@@ -29,13 +29,13 @@ use crate::values::parse_node_address;
 /// Arguments of `quorumcall node address`.
 #[derive(Debug, Args)]
 pub struct NodeAddressArgs {
-    /// The node's number.
+    /// Node number.
     #[arg(value_name = "NODE")]
     pub node: u64,
-    /// Where the other nodes reach it from now on.
+    /// New address at which other nodes reach this node.
     #[arg(value_name = "HOST:PORT", value_parser = parse_node_address)]
     pub address: Address,
-    /// Whether it may be done, and why.
+    /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
 }

@@ -23,32 +23,33 @@ use crate::options::Options;
 use crate::output::{Printable, duration, plain, print};
 use crate::terminal::Terminal;
 
-/// What to do with a city that is cut off.
+/// Island mode subcommands.
 #[derive(Debug, Subcommand)]
 pub enum IslandVerb {
-    /// Lets a city that hears no majority serve its own callers now.
+    /// Start island mode now at a site without a quorum, so that it serves its own callers.
     ///
-    /// Its gateways do so by themselves after the time that `island` in centre.toml sets.
+    /// The site's gateways start island mode automatically after the delay set by `island` in
+    /// centre.toml.
     #[command(visible_alias = "start")]
     Begin(IslandArgs),
-    /// Ends it: the city waits for the majority, and then hands over what it did alone.
+    /// End island mode: the site waits for a quorum, then merges its data into the cluster.
     ///
-    /// Its gateways begin no other island before the node has heard a majority again.
+    /// The site's gateways do not start island mode again until the node has regained a quorum.
     #[command(visible_alias = "stop")]
     End(IslandArgs),
-    /// Keeps a city that hears no majority from serving its own callers, whether it does so already or not.
+    /// Forbid island mode at a site without a quorum, ending it if it is active.
     ///
-    /// This holds until the node has heard a majority again.
+    /// Island mode stays forbidden until the node regains a quorum.
     Forbid(IslandArgs),
 }
 
 /// Arguments of `quorumcall node island`.
 #[derive(Debug, Args)]
 pub struct IslandArgs {
-    /// The node that runs the island. Default: the first that answers and can.
+    /// Node that runs island mode. Default: the first eligible node to respond.
     #[arg(value_name = "NODE")]
     pub node: Option<u64>,
-    /// Whether, and why.
+    /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
 }

@@ -28,13 +28,14 @@ use crate::values::parse_queue;
 /// Arguments of `quorumcall queue reopen`.
 #[derive(Debug, Args)]
 pub struct QueuePlanArgs {
-    /// The queue.
+    /// Queue id.
     #[arg(value_name = "QUEUE", value_parser = parse_queue)]
     pub queue: QueueId,
-    /// Revision of the plan that you looked at. Refused if the object has changed since.
+    /// Revision of the plan that you reviewed. The command is rejected if the object has changed
+    /// since.
     #[arg(long, value_name = "REVISION")]
     pub expected: Option<u64>,
-    /// Whether, and why.
+    /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
 }
@@ -42,13 +43,14 @@ pub struct QueuePlanArgs {
 /// Arguments of `quorumcall queue close`.
 #[derive(Debug, Args)]
 pub struct QueueCloseArgs {
-    /// The queue, whether, and why.
+    /// Queue, confirmation and audit reason.
     #[command(flatten)]
     pub plan: QueuePlanArgs,
-    /// For how long, 1s to 400d, or until when: 18:00, 'tomorrow 8:00', 2027-02-01T12:00. Then it opens by itself.
+    /// Duration (1s to 400d) or end time (18:00, 'tomorrow 8:00', 2027-02-01T12:00), after which
+    /// the queue reopens automatically.
     #[arg(long = "for", visible_alias = "until", value_name = "TIME", overrides_with = "length")]
     pub length: Length,
-    /// Also turns waiting contacts away. Callbacks stay, and are called.
+    /// Also reject waiting contacts. Callbacks are kept and still made.
     #[arg(long)]
     pub flush: bool,
 }

@@ -28,29 +28,29 @@ use closure::{QueueCloseArgs, QueuePlanArgs};
 
 pub(super) use read::read_queue;
 
-/// What to do with queues.
+/// Queue subcommands.
 #[derive(Debug, Subcommand)]
 pub enum QueueVerb {
-    /// Lists the queues by id.
+    /// List queues by id.
     List(ReadArgs),
-    /// Shows a queue, with its configuration.
+    /// Show a queue and its configuration.
     Show(QueueShowArgs),
-    /// Closes a queue at once, for a while; then it opens by itself.
+    /// Close a queue immediately for a set time; it then reopens automatically.
     ///
-    /// New contacts go where the queue's configuration says. Waiting contacts are served as before,
-    /// unless --flush is given.
+    /// New contacts are handled as the queue's configuration specifies. Waiting contacts are still
+    /// served, unless --flush is given.
     Close(QueueCloseArgs),
-    /// Opens a queue again before the time for which it was closed.
+    /// Reopen a closed queue early.
     Reopen(QueuePlanArgs),
 }
 
 /// Arguments of `quorumcall queue show`.
 #[derive(Debug, Args)]
 pub struct QueueShowArgs {
-    /// The queue.
+    /// Queue id.
     #[arg(value_name = "QUEUE", value_parser = parse_queue)]
     pub queue: QueueId,
-    /// How to read.
+    /// Read options.
     #[command(flatten)]
     pub read: ReadArgs,
 }
@@ -213,13 +213,13 @@ impl Printable for QueueList {
             // Includes the end of a closure.
             left("OPEN").human_only(),
             right("WAITING"),
-            right("OLDEST"),
+            right("MAX WAIT"),
             right("OFFERED"),
             right("CONNECTED"),
             right("STRANDED"),
-            right("FREE"),
+            right("AVAIL"),
             right("BUSY"),
-            right("IN TARGET"),
+            right("WITHIN SL"),
             right("ANSWERED"),
             right("ABANDONED"),
             left("CLOSED UNTIL").for_programs(),
@@ -292,15 +292,15 @@ impl Printable for QueueDetails {
             .fact("name", &queue.name)
             .fact("open", open)
             .fact("waiting", waiting)
-            .fact("oldest wait", queue.oldest_wait_ms.map_or(tr!("queue-empty").into(), duration))
+            .fact("longest wait", queue.oldest_wait_ms.map_or(tr!("queue-empty").into(), duration))
             .fact("expected wait", expected)
-            .fact("before an agent", queue.offered.to_string())
+            .fact("being offered", queue.offered.to_string())
             .fact("with an agent", queue.connected.to_string())
             .fact("stranded", queue.stranded.to_string())
             .fact("agents", AgentCounts(queue.agents).words())
             .fact("target", tr!("queue-show-sl-target", share = target, time = duration(within_ms)))
             .fact(
-                "in target today",
+                "within SL today",
                 tr!(
                     "queue-show-service-levels",
                     offered = percent(level.negative),
@@ -327,7 +327,7 @@ impl Printable for QueueDetails {
             .fact("handling time", average(today.aht_ms()))
             .fact("longest wait", duration(today.wait_max_ms));
         if let Some(outgoing) = &queue.outgoing {
-            facts.fact("called today", outgoing.words());
+            facts.fact("outbound today", outgoing.words());
         }
         facts.fact("revision", queue.revision.to_string());
         let config = configuration(&self.config);

@@ -37,47 +37,49 @@ const REPEAT_DAYS: u32 = 7;
 /// Arguments of `quorumcall report contacts`.
 #[derive(Debug, Args)]
 pub struct ContactsArgs {
-    /// When they were closed.
+    /// Period in which the contacts were closed.
     #[command(flatten)]
     pub time: TimeArgs,
-    /// Shows the interval in which each was closed, such as 30m, day or week.
+    /// Show the interval in which each contact was closed, such as 30m, day or week.
     #[arg(long, value_name = "DURATION", value_parser = parse_interval)]
     pub by: Option<Millis>,
-    /// Only those that were in this queue.
+    /// Only contacts that passed through this queue.
     #[arg(long, value_name = "QUEUE", value_parser = parse_queue)]
     pub queue: Option<QueueId>,
-    /// Only those that this agent answered, or had last.
+    /// Only contacts answered or last handled by this agent.
     #[arg(long, value_name = "AGENT", value_parser = parse_agent)]
     pub agent: Option<AgentId>,
-    /// Only those whose media was at this site.
+    /// Only contacts whose media was at this site.
     #[arg(long, value_name = "SITE", value_parser = parse_site)]
     pub site: Option<SiteId>,
-    /// Only those of this customer: a number or an id.
+    /// Only contacts from this customer (phone number or id).
     #[arg(long, value_name = "CUSTOMER", value_parser = parse_customer)]
     pub customer: Option<String>,
-    /// Only those that ended so, such as abandoned; repeatable.
+    /// Only contacts with this outcome, such as abandoned; repeatable.
     #[arg(long = "outcome", value_name = "OUTCOME", value_parser = parse_outcome)]
     pub outcomes: Vec<stored::Outcome>,
-    /// Only those behind this column of the other reports, such as answered, in-target or abandoned. --from and --to are
-    /// then the time of the report.
+    /// Only contacts counted in this column of the summary reports, such as answered, in-target or
+    /// abandoned. --from and --to then give the report's period.
     #[arg(long, value_name = "COLUMN", value_parser = parse_counted_as)]
     pub counted_as: Option<api::CountedAs>,
-    /// For columns of --repeats: within this number of days after an answer [default: 7].
+    /// Repeat-contact window for the --repeats columns, in days after an answered contact [default:
+    /// 7].
     #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u32).range(1..=31), requires = "counted_as")]
     pub repeat_days: Option<u32>,
-    /// Only customers to call back: they gave up, and no agent has answered them since. Each with the last attempt.
+    /// Only customers to call back, with their last attempt: those who abandoned and have not
+    /// reached an agent since.
     #[arg(long)]
     pub call_back: bool,
-    /// Only contacts of this kind, as it was at their end.
+    /// Only contacts on this channel when they ended.
     #[arg(long, value_name = "CHANNEL", value_parser = parse_channel)]
     pub channel: Option<stored::Channel>,
-    /// Shows at most this number of contacts, the latest ones.
+    /// Maximum number of contacts to show, keeping the most recent.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=1_000_000), default_value = "1000")]
     pub last: u32,
-    /// Whether it is to be a file.
+    /// File output options.
     #[command(flatten)]
     pub file: FileArgs,
-    /// How to read.
+    /// Read options.
     #[command(flatten)]
     pub read: ReadArgs,
 }
@@ -392,7 +394,7 @@ impl Records {
     fn calls(&self) -> String {
         let mut table = Table::new([
             left("FROM").only_if(self.has_intervals),
-            left("GAVE UP"),
+            left("ABANDONED AT"),
             whole("NUMBER"),
             left("CUSTOMER"),
             left("QUEUE"),
@@ -410,7 +412,7 @@ impl Records {
                 recorded.contact.clone(),
             ]);
         }
-        table.text("nobody is to be called back")
+        table.text("no customers to call back")
     }
 
     fn all(&self) -> String {
@@ -443,7 +445,7 @@ impl Records {
                 text(&record.outcome.0).into_owned(),
             ]);
         }
-        table.text("no contact was closed")
+        table.text("no closed contacts")
     }
 }
 

@@ -27,16 +27,16 @@ const BOUNDARY: &str = "=_quorumcall_report";
 /// Arguments of `quorumcall report mail`.
 #[derive(Debug, Args)]
 pub struct MailArgs {
-    /// The recipients: addresses, separated by commas.
+    /// Recipient addresses, separated by commas.
     #[arg(long = "to", value_name = "ADDRESS", value_parser = parse_address, value_delimiter = ',', required = true, num_args = 1)]
     pub recipients: Vec<String>,
-    /// What it is about.
-    #[arg(long, value_name = "TEXT", value_parser = parse_subject, default_value = "Reports of the contact centre")]
+    /// Subject line.
+    #[arg(long, value_name = "TEXT", value_parser = parse_subject, default_value = "Contact centre reports")]
     pub subject: String,
-    /// The program that sends it.
+    /// Path of a sendmail-compatible program.
     #[arg(long, value_name = "PROGRAM", default_value = "/usr/sbin/sendmail")]
     pub sendmail: PathBuf,
-    /// What is attached.
+    /// Files to attach.
     #[arg(value_name = "FILE", required = true)]
     pub files: Vec<PathBuf>,
 }

@@ -35,18 +35,18 @@ use crate::values::parse_span;
 
 const WEEK: Millis = Millis::days(7);
 
-/// What to tell of what happened.
+/// Report subcommands.
 #[derive(Debug, Subcommand)]
 pub enum ReportVerb {
-    /// Adds up what happened to the contacts of each queue.
+    /// Report contact statistics by queue.
     Queues(QueuesArgs),
-    /// Adds up what each agent did, and when they were ready or not.
+    /// Report activity and ready time by agent.
     Agents(NumbersArgs),
-    /// Adds up what happened at each site.
+    /// Report contact statistics by site.
     Sites(NumbersArgs),
-    /// Lists the closed contacts behind the figures of the other reports.
+    /// List the closed contacts counted in the other reports.
     Contacts(ContactsArgs),
-    /// Sends reports that are in files by mail.
+    /// Send report files by e-mail.
     Mail(MailArgs),
 }
 
@@ -82,14 +82,14 @@ impl ReportVerb {
     }
 }
 
-/// Of which time.
+/// Time range.
 #[derive(Debug, Args)]
 pub struct TimeArgs {
-    /// The beginning: how long ago (7d), a day (2026-12-20, yesterday, today) or a time (2026-12-20T08:00), in the time
-    /// zone of the centre's reporting days, or with an offset from UTC (Z, +02).
+    /// Start of the period: a duration ago (7d), a date (2026-12-20, yesterday, today) or a time
+    /// (2026-12-20T08:00), in the centre's reporting time zone or with a UTC offset (Z, +02).
     #[arg(long, value_name = "TIME", value_parser = parse_moment, default_value = "24h")]
     pub from: Moment,
-    /// The end, written like the beginning [default: now].
+    /// End of the period, in the same formats as --from [default: now].
     #[arg(long, value_name = "TIME", value_parser = parse_moment)]
     pub to: Option<Moment>,
 }
@@ -227,19 +227,19 @@ fn parse_interval(text: &str) -> Result<Millis, String> {
         .ok_or_else(|| tr!("report-interval-invalid").into())
 }
 
-/// Whether it is to be a file.
+/// File output options.
 #[derive(Debug, Args)]
 pub struct FileArgs {
-    /// Writes a file instead: CSV or XLSX for spreadsheets, or Parquet, by its ending; `-`: CSV to standard output.
+    /// Output file: CSV, XLSX or Parquet, chosen by extension; `-` writes CSV to standard output.
     #[arg(long, value_name = "FILE", value_parser = parse_file)]
     pub file: Option<PathBuf>,
-    /// What stands between the fields of a CSV file.
+    /// CSV field separator.
     #[arg(long, value_enum, default_value_t, requires = "file")]
     pub separator: Separator,
-    /// Writes 1,5 instead of 1.5 into a CSV file.
+    /// Use a decimal comma in CSV (1,5 instead of 1.5).
     #[arg(long, requires = "file")]
     pub decimal_comma: bool,
-    /// Begins a CSV file with a byte-order mark, by which Excel knows that it is in UTF-8.
+    /// Start the CSV file with a byte-order mark, so that Excel detects UTF-8.
     #[arg(long, requires = "file")]
     pub byte_order_mark: bool,
 }

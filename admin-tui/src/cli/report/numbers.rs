@@ -25,11 +25,11 @@ use crate::values::parse_channel;
 /// Arguments of `quorumcall report queues`.
 #[derive(Debug, Args)]
 pub struct QueuesArgs {
-    /// Shows repeat contacts instead, within this number of days after an answer, and first-contact resolution: 7, if no
-    /// number is given.
+    /// Report repeat contacts and first-contact resolution instead, with a window of this many days
+    /// after an answered contact (7 if omitted).
     #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u32).range(1..=31), num_args = 0..=1, default_missing_value = "7", conflicts_with = "calls")]
     pub repeats: Option<u32>,
-    /// What all reports have.
+    /// Options common to all reports.
     #[command(flatten)]
     pub numbers: NumbersArgs,
 }
@@ -37,25 +37,25 @@ pub struct QueuesArgs {
 /// Arguments of `quorumcall report queues`, `agents` and `sites`.
 #[derive(Debug, Args)]
 pub struct NumbersArgs {
-    /// Of which time: whole quarters of an hour.
+    /// Report period, in whole 15-minute intervals.
     #[command(flatten)]
     pub time: TimeArgs,
-    /// A row for each interval of this length, such as 30m, day or week.
+    /// Interval covered by each row, such as 30m, day or week.
     #[arg(long, value_name = "DURATION", value_parser = parse_interval)]
     pub by: Option<Millis>,
-    /// Shows the same time so many days before, too: a week, if no number is given.
+    /// Compare with the same period this many days earlier (7 if omitted).
     #[arg(long, value_name = "DAYS", value_parser = clap::value_parser!(u32).range(1..=400), num_args = 0..=1, default_missing_value = "7")]
     pub compare: Option<u32>,
-    /// Shows the calls that agents made to customers instead.
+    /// Report agents' outbound calls to customers instead.
     #[arg(long)]
     pub calls: bool,
-    /// Only contacts of this kind, as it was at their end.
+    /// Only contacts on this channel when they ended.
     #[arg(long, value_name = "CHANNEL", value_parser = parse_channel)]
     pub channel: Option<stored::Channel>,
-    /// Whether it is to be a file.
+    /// File output options.
     #[command(flatten)]
     pub file: FileArgs,
-    /// How to read.
+    /// Read options.
     #[command(flatten)]
     pub read: ReadArgs,
 }
@@ -148,12 +148,12 @@ impl Report {
             left("ID"),
             right("OFFERED"),
             right("ANSWERED"),
-            right("IN TARGET"),
+            right("WITHIN SL"),
             right("ABANDONED"),
-            right("OTHERWISE"),
+            right("OTHER"),
             right("WAIT"),
-            right("LONGEST"),
-            right("HANDLING"),
+            right("MAX WAIT"),
+            right("AHT"),
             right("TRANSFERS"),
         ];
         let cells = |row: &Row| {
@@ -174,7 +174,7 @@ impl Report {
                 sums.transferred.to_string(),
             ]
         };
-        self.build_table(columns, cells).text("nothing happened in that time")
+        self.build_table(columns, cells).text("no activity in this period")
     }
 
     fn repeats(&self) -> String {
@@ -184,8 +184,8 @@ impl Report {
             right("REPEATS"),
             right("FIRST CONTACTS"),
             right("RESOLVED"),
-            right("SHARE"),
-            right("TOO EARLY"),
+            right("FCR"),
+            right("PENDING"),
             right("UNKNOWN"),
         ];
         let cells = |row: &Row| {
@@ -202,17 +202,17 @@ impl Report {
                 unknown.to_string(),
             ]
         };
-        self.build_table(columns, cells).text("nothing happened in that time")
+        self.build_table(columns, cells).text("no activity in this period")
     }
 
     fn calls(&self) -> String {
-        let columns = [left("FROM"), left("ID"), right("CALLED"), right("REACHED"), right("TALK")];
+        let columns = [left("FROM"), left("ID"), right("DIALLED"), right("REACHED"), right("TALK")];
         let cells = |row: &Row| {
             let OutgoingCounters { calls, reached, talk_ms, .. } = row.outgoing;
             let start = self.start(row);
             [start, row.id.clone(), calls.to_string(), reached.to_string(), duration(talk_ms)]
         };
-        self.build_table(columns, cells).text("nothing happened in that time")
+        self.build_table(columns, cells).text("no activity in this period")
     }
 
     fn agents(&self) -> String {
@@ -222,7 +222,7 @@ impl Report {
             right("ANSWERED"),
             right("TRANSFERS"),
             right("DECLINED"),
-            right("RANG IN VAIN"),
+            right("MISSED (RONA)"),
             right("TALK"),
             right("HOLD"),
             right("WRAP-UP"),
@@ -247,7 +247,7 @@ impl Report {
                 row::reasons(row),
             ]
         };
-        self.build_table(columns, cells).text("nobody was there in that time")
+        self.build_table(columns, cells).text("no agent activity in this period")
     }
 
     /// Builds the table. The first two cells identify a row; the others are followed by the

@@ -217,9 +217,9 @@ impl Impact {
         facts
             .fact("state", format!("{}{silent}", fixed(self.state)))
             .fact("revision", self.revision.to_string())
-            .fact("agents there", self.agents.words())
-            .fact("work there", self.progress().words())
-            .fact("cut off with it", tr!("site-ingress-contacts", count = self.cut_off))
+            .fact("site agents", self.agents.words())
+            .fact("site contacts", self.progress().words())
+            .fact("also affected", tr!("site-ingress-contacts", count = self.cut_off))
             .fact("load", format!("{} → {}", load(self.load_now), load(then)))
             .fact("quorum", self.quorum.words())
             .fact("leader", self.progress().describe_leader());
@@ -247,15 +247,15 @@ impl Impact {
         let mut table = Table::new([
             left("QUEUE"),
             right("WAITING"),
-            right("HANDLED"),
-            right("THERE"),
-            right("AGENTS THERE"),
+            right("ONGOING"),
+            right("AT SITE"),
+            right("SITE AGENTS"),
             agents_left,
-            right("FREE").human_only(),
+            right("AVAIL").human_only(),
             right("LOAD").human_only(),
-            right("LEFT FREE").for_programs(),
+            right("AVAIL LEFT").for_programs(),
             right("LOAD NOW").for_programs(),
-            right("LOAD THEN").for_programs(),
+            right("LOAD AFTER").for_programs(),
         ]);
         for queue in &self.queues {
             let (there, elsewhere) = (&queue.agents_there, &queue.agents_elsewhere);
@@ -280,7 +280,7 @@ impl Impact {
                 then,
             ]);
         }
-        table.text("no queue would notice")
+        table.text("no queues affected")
     }
 }
 

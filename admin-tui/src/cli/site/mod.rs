@@ -38,46 +38,48 @@ const FAILOVER_DEADLINE: Millis = Millis::seconds(30);
 /// The default duration of a drained site's cordon: one shift.
 const DEFAULT_CORDON_EXPIRY: Millis = Millis::hours(8);
 
-/// What to do with sites.
+/// Site subcommands.
 #[derive(Debug, Subcommand)]
 pub enum SiteVerb {
-    /// Lists the cities by id.
+    /// List sites by id.
     List(ReadArgs),
-    /// Shows a city, with the progress of its drain.
+    /// Show a site and the progress of its drain.
     Show(SiteShowArgs),
-    /// Gives a city no new work and lets it finish what it has.
+    /// Stop routing new contacts to a site and let its current ones finish.
     ///
-    /// The drain goes on when this program ends. Conversations are never cut without --force.
+    /// The drain continues after this command exits. Conversations are never disconnected without
+    /// --force.
     Drain(SiteDrainArgs),
-    /// Ends a drain before its time.
+    /// Cancel a site's drain.
     CancelDrain(SitePlanArgs),
-    /// Moves the work of a city to the others: now, or because the city is gone.
+    /// Move a site's work to the other sites, as a planned switchover or after a failure.
     Failover(SiteFailoverArgs),
-    /// Puts a drained or returning city back into service.
+    /// Return a drained or recovering site to service.
     Return(SitePlanArgs),
 }
 
 /// Arguments of `quorumcall site show`.
 #[derive(Debug, Args)]
 pub struct SiteShowArgs {
-    /// The site.
+    /// Site id.
     #[arg(value_name = "SITE", value_parser = parse_site)]
     pub site: SiteId,
-    /// How to read.
+    /// Read options.
     #[command(flatten)]
     pub read: ReadArgs,
 }
 
-/// Arguments of everything that is done with a site.
+/// Arguments common to the commands that change a site.
 #[derive(Debug, Args)]
 pub struct SitePlanArgs {
-    /// The site.
+    /// Site id.
     #[arg(value_name = "SITE", value_parser = parse_site)]
     pub site: SiteId,
-    /// Revision of the plan that you looked at. Refused if the object has changed since.
+    /// Revision of the plan that you reviewed. The command is rejected if the object has changed
+    /// since.
     #[arg(long, value_name = "REVISION")]
     pub expected: Option<u64>,
-    /// Whether, and why.
+    /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
 }
@@ -85,22 +87,22 @@ pub struct SitePlanArgs {
 /// Arguments of `quorumcall site drain`.
 #[derive(Debug, Args)]
 pub struct SiteDrainArgs {
-    /// The site, whether, and why.
+    /// Site, confirmation and reason.
     #[command(flatten)]
     pub plan: SitePlanArgs,
-    /// When contacts that are still offered there go back to their places: 1s to 400d from now.
+    /// Time until pending offers at the site are withdrawn and their contacts requeued: 1s to 400d.
     #[arg(long, value_name = "DURATION", default_value = "10m", value_parser = parse_span)]
     pub deadline: Millis,
-    /// When the cordon is lifted by itself, if the site is well: 1s to 400d from now.
+    /// Time until the drain expires automatically, if the site is healthy: 1s to 400d.
     #[arg(long, value_name = "DURATION", default_value = "8h", value_parser = parse_span)]
     pub expiry: Millis,
-    /// At the deadline, calls back the calls and chats that wait with their media there.
+    /// At the deadline, convert calls and chats waiting with media at the site to callbacks.
     #[arg(long)]
     pub callback: bool,
-    /// Cuts conversations at the deadline.
+    /// Disconnect conversations at the deadline.
     #[arg(long)]
     pub force: bool,
-    /// Waits until the site is drained, and shows the progress. Ctrl-C ends only the waiting.
+    /// Show progress until the site is drained. Ctrl-C stops waiting but does not cancel the drain.
     #[arg(long)]
     pub wait: bool,
 }
@@ -108,14 +110,14 @@ pub struct SiteDrainArgs {
 /// Arguments of `quorumcall site failover`.
 #[derive(Debug, Args)]
 pub struct SiteFailoverArgs {
-    /// The site, whether, and why.
+    /// Site, confirmation and reason.
     #[command(flatten)]
     pub plan: SitePlanArgs,
-    /// For a city in which no node answers: declares it lost, so that offers to its agents go back
-    /// at once.
+    /// Declare a site lost when none of its nodes is reachable, so that offers to its agents are
+    /// withdrawn immediately.
     #[arg(long)]
     pub unplanned: bool,
-    /// Waits until the site is drained, and shows the progress. Ctrl-C ends only the waiting.
+    /// Show progress until the site is drained. Ctrl-C stops waiting but does not cancel the drain.
     #[arg(long, conflicts_with = "unplanned")]
     pub wait: bool,
 }
@@ -239,21 +241,21 @@ impl Printable for SiteDetails {
             facts.fact("drain", drain.words(now_ms));
         }
         if let Some(progress) = &self.progress {
-            facts.fact("left there", progress.words()).fact("leader", progress.describe_leader());
+            facts.fact("remaining", progress.words()).fact("leader", progress.describe_leader());
         }
         for Unreachable { site, until_ms } in &site.unreachable {
             let again = ahead(*until_ms, now_ms);
-            facts.fact("out of reach", tr!("site-phones-unreachable", site, again));
+            facts.fact("cannot reach", tr!("site-phones-unreachable", site, again));
         }
         facts
             .fact("nodes", site.nodes_text())
             .fact("leader priority", site.leader_priority.to_string())
             .fact("agents", site.agents_by_state.words())
-            .fact("engaged", tr!("site-engaged-count", count = site.engaged))
+            .fact("being handled", tr!("site-engaged-count", count = site.engaged))
             .fact("waiting", tr!("site-waiting-count", count = site.waiting))
             .fact("occupancy today", percent(site.load))
             .fact("answered today", answered)
-            .fact("in target today", tr!("site-service-level", level))
+            .fact("within SL today", tr!("site-service-level", level))
             .fact("longest wait today", duration(today.wait_max_ms))
             .fact("revision", site.revision.to_string());
         format!("{}\n{}", facts.text(), self.freshness.line())

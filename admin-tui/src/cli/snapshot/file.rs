@@ -82,7 +82,7 @@ impl Printable for Summary {
                 "records",
                 tr!("backup-records-size", bytes = self.record_bytes, files = self.segments),
             )
-            .fact("authority", key)
+            .fact("CA", key)
             .fact(
                 "encrypted",
                 match self.encrypted {
@@ -90,7 +90,7 @@ impl Printable for Summary {
                     false => tr!("backup-encrypted-no"),
                 },
             )
-            .fact("rules", tr!("feature-level-numbered", version = self.version));
+            .fact("feature level", tr!("feature-level-numbered", version = self.version));
         facts.text()
     }
 }

@@ -11,14 +11,14 @@ use crate::options::Options;
 use crate::output::print;
 use crate::terminal::Terminal;
 
-/// Which backup to look at.
+/// Arguments of `quorumcall snapshot inspect`.
 #[derive(Debug, Args)]
 pub struct InspectArgs {
-    /// The backup. `-` is standard input.
+    /// Backup file, or `-` for standard input.
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
-    /// A file whose first line is the passphrase of an encrypted backup. Default: the file that QUORUMCALL_PASSPHRASE_FILE
-    /// names, else you are asked.
+    /// File whose first line is the passphrase of an encrypted backup. Default: the file named by
+    /// QUORUMCALL_PASSPHRASE_FILE, or a prompt.
     #[arg(long, value_name = "FILE")]
     pub passphrase_file: Option<PathBuf>,
 }

@@ -21,19 +21,18 @@ use crate::failure::{Answer, ErrorCode, Failure};
 use crate::options::Options;
 use crate::terminal::Terminal;
 
-/// What to do with backups.
+/// Backup subcommands.
 #[derive(Debug, Subcommand)]
 pub enum SnapshotVerb {
-    /// Writes a backup of the whole cluster to one file: state, records, and the authority's key,
-    /// sealed by a passphrase.
+    /// Back up the cluster to one file: state, records and the passphrase-protected CA key.
     ///
-    /// It has everything that was acknowledged before. Needs the role admin.
+    /// The backup includes every change acknowledged before it started. Requires the admin role.
     Save(SaveArgs),
-    /// Checks every byte of a backup and shows what is in it. Needs no cluster.
+    /// Verify a backup in full and show its contents. Works offline.
     Inspect(InspectArgs),
-    /// Starts the cluster again from a backup, with one new node on this machine. Needs no cluster.
+    /// Restore the cluster from a backup as a single new node on this machine. Works offline.
     ///
-    /// Does the same as `quorumcall node restore`. Other cities then join with tokens.
+    /// Equivalent to `quorumcall node restore`. Other sites then join with tokens.
     Restore(RestoreArgs),
 }
 

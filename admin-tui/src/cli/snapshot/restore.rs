@@ -20,46 +20,50 @@ use crate::failure::{ErrorCode, Failure};
 use crate::terminal::Terminal;
 use crate::values::{parse_reason, parse_site};
 
-/// What to restore, and where.
+/// Backup to restore and settings of the new node.
 #[derive(Debug, Args)]
 pub struct RestoreArgs {
-    /// The backup. `-` is standard input.
+    /// Backup file, or `-` for standard input.
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
-    /// The new node's city.
+    /// Site of the new node.
     #[arg(long, value_name = "SITE", value_parser = parse_site)]
     pub site: SiteId,
-    /// Address on which the node accepts connections.
+    /// Address to listen on.
     #[arg(long, value_name = "HOST:PORT")]
     pub listen: String,
-    /// The node's folder: empty, or not there yet.
+    /// Data directory of the node; must be empty or not exist.
     #[arg(long, value_name = "DIR")]
     pub data: PathBuf,
-    /// Address at which others reach the node. Default: where it listens, unless that is all
-    /// addresses of the machine.
+    /// Address advertised to other nodes and clients. Default: the listen address, unless it is a
+    /// wildcard.
     #[arg(long, value_name = "HOST:PORT")]
     pub address: Option<String>,
-    /// How far apart the cities are: the profile that the cluster had. The backup does not say.
+    /// Timing profile for the latency between sites. Use the original cluster's profile, which the
+    /// backup does not record.
     #[arg(long, value_name = "city|metro|wan")]
     pub profile: String,
-    /// A file whose first line is the passphrase of the authority's key, or of an encrypted backup. Default: the file that
-    /// QUORUMCALL_PASSPHRASE_FILE names, else you are asked if it is needed.
+    /// File whose first line is the passphrase of the CA key or of an encrypted backup. Default:
+    /// the file named by QUORUMCALL_PASSPHRASE_FILE, or a prompt if needed.
     #[arg(long, value_name = "FILE")]
     pub passphrase_file: Option<PathBuf>,
-    /// The cluster's authority with its key, if it was kept elsewhere: ca.pem or an authority.pem.
+    /// The cluster's CA certificate and key, if stored outside the backup: ca.pem or an
+    /// authority.pem.
     #[arg(long, value_name = "FILE")]
     pub authority: Option<PathBuf>,
-    /// Makes a new authority although the backup has one: everybody needs a new identity.
+    /// Create a new CA even if the backup contains one. All identities must then be reissued.
     #[arg(long, conflicts_with = "authority")]
     pub new_authority: bool,
-    /// The owner of the first identity of a new authority. Default: the first admin by name.
+    /// Owner of the first identity issued by a new CA. Default: the first admin in alphabetical
+    /// order.
     #[arg(long, value_name = "NAME", value_parser = parse_admin)]
     pub admin: Option<PrincipalId>,
-    /// The list of erased customers, as `quorumcall customer erased` wrote it last: the backup may be older. /dev/null
-    /// if nobody was erased. Without it you are asked, if you type the command yourself.
+    /// Latest list of erased customers from `quorumcall customer erased`, as the backup may predate
+    /// some erasures. Use /dev/null if there are none. Prompted for if omitted in an interactive
+    /// session.
     #[arg(long, value_name = "FILE")]
     pub erased: Option<PathBuf>,
-    /// Why, for the audit trail: 1 to 200 bytes.
+    /// Reason to record in the audit log: 1 to 200 bytes.
     #[arg(long, value_name = "TEXT", value_parser = parse_reason)]
     pub reason: Option<Label>,
 }

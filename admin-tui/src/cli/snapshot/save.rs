@@ -26,27 +26,27 @@ use crate::values::parse_reason;
 /// The interval between progress messages.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 
-/// Where a backup goes.
+/// Arguments of `quorumcall snapshot save`.
 #[derive(Debug, Args)]
 pub struct SaveArgs {
-    /// The file to write. Only you can read a new file. `-` is standard output.
+    /// Output file, or `-` for standard output. A new file is readable only by its owner.
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
-    /// A file whose first line is the passphrase that seals the authority's key. Default: the file
-    /// that QUORUMCALL_PASSPHRASE_FILE names, else you are asked. Without a terminal the key is
-    /// left out.
+    /// File whose first line is the passphrase that protects the CA key. Default: the file named by
+    /// QUORUMCALL_PASSPHRASE_FILE, or a prompt. With neither a file nor a terminal, the key is
+    /// omitted.
     #[arg(long, value_name = "FILE")]
     pub passphrase_file: Option<PathBuf>,
-    /// Leaves the authority's key out: after a restore everybody needs a new identity.
+    /// Omit the CA key. All identities must then be reissued after a restore.
     #[arg(long)]
     pub without_authority: bool,
-    /// Encrypts the whole file by the passphrase, which you need to read anything in it.
+    /// Encrypt the entire backup with the passphrase; it cannot be read without it.
     #[arg(long)]
     pub encrypt: bool,
-    /// Replaces the file if it exists.
+    /// Overwrite the file if it exists.
     #[arg(long)]
     pub force: bool,
-    /// Why, for the audit trail: 1 to 200 bytes.
+    /// Reason to record in the audit log: 1 to 200 bytes.
     #[arg(long, value_name = "TEXT", value_parser = parse_reason)]
     pub reason: Option<Label>,
 }

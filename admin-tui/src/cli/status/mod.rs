@@ -255,11 +255,11 @@ impl Printable for Status {
             .fact("contacts", self.contacts.to_string())
             .fact("agents", self.agents.to_string())
             .fact("queues", self.queues.to_string())
-            .fact("rules", self.upgrade.after(self.rules))
+            .fact("feature level", self.upgrade.after(self.rules))
             .fact("state hash", tr!("status-hash-at-index", hash, index))
-            .fact("losses", self.survival.words(self.decides));
+            .fact("resilience", self.survival.words(self.decides));
         if let Some(lines) = LinkRow::summary(&self.lines) {
-            facts.fact("lines", lines);
+            facts.fact("links", lines);
         }
         if self.replay {
             facts.fact("log time", tr!("status-log-time-manual"));

@@ -180,11 +180,11 @@ impl NodeRow {
             left("STATE"),
             right("APPLIED"),
             right("LAG"),
-            right("HEARD"),
+            right("SEEN"),
             right("ROUND TRIP"),
             right("CLOCK"),
             left("VERSION"),
-            right("RULES"),
+            right("LEVEL"),
             right("DISK FREE"),
             right("CERTIFICATE"),
         ]);

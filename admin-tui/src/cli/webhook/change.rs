@@ -27,25 +27,25 @@ use crate::values::parse_queue;
 /// Arguments of `quorumcall webhook add`.
 #[derive(Debug, Args)]
 pub struct WebhookAddArgs {
-    /// The webhook.
+    /// Webhook id.
     #[arg(value_name = "WEBHOOK", value_parser = parse_webhook)]
     pub webhook: WebhookId,
-    /// Where events are sent, as `https://crm.example/hook`.
+    /// URL to deliver events to, such as `https://crm.example/hook`.
     #[arg(long, value_name = "URL", value_parser = parse_url)]
     pub url: WebUrl,
-    /// Only these: contact, agent, or a type such as contact.closed; repeatable.
+    /// Events to deliver: contact, agent, or a type such as contact.closed; repeatable.
     #[arg(long = "event", value_name = "TYPE", value_parser = parse_event)]
     pub events: Vec<EventName>,
-    /// Of contacts only those that are in this queue, or were; repeatable.
+    /// Limit contact events to contacts that are or were in this queue; repeatable.
     #[arg(long = "queue", value_name = "QUEUE", value_parser = parse_queue)]
     pub queues: Vec<QueueId>,
-    /// An address in a private network to which events may be sent; repeatable.
+    /// Private network address to which delivery is allowed; repeatable.
     #[arg(long = "allow-address", value_name = "IP")]
     pub addresses: Vec<IpAddr>,
-    /// Makes a new secret for a webhook that has one.
+    /// Rotate the secret of an existing webhook.
     #[arg(long)]
     pub new_secret: bool,
-    /// Whether it may be done, and why.
+    /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
 }
@@ -53,10 +53,10 @@ pub struct WebhookAddArgs {
 /// Arguments of `quorumcall webhook remove`.
 #[derive(Debug, Args)]
 pub struct WebhookRemoveArgs {
-    /// The webhook.
+    /// Webhook id.
     #[arg(value_name = "WEBHOOK", value_parser = parse_webhook)]
     pub webhook: WebhookId,
-    /// Whether it may be done, and why.
+    /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
 }

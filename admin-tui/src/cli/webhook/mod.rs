@@ -26,16 +26,16 @@ use trial::WebhookTestArgs;
 /// The command line that lists the webhooks.
 const LOOK_UP: &str = "quorumcall webhook list";
 
-/// What to do with webhooks.
+/// Webhook subcommands.
 #[derive(Debug, Subcommand)]
 pub enum WebhookVerb {
-    /// Sends events to a URL, signed with a secret that is shown only once.
+    /// Add a webhook that sends signed events to a URL. Its secret is shown only once.
     Add(WebhookAddArgs),
-    /// Lists the webhooks, and how far their events have come.
+    /// List webhooks and their delivery status.
     List(ReadArgs),
-    /// Sends no more events to a webhook.
+    /// Remove a webhook.
     Remove(WebhookRemoveArgs),
-    /// Sends a webhook a test event, and waits for the answer.
+    /// Send a test event to a webhook and wait for the response.
     Test(WebhookTestArgs),
 }
 
@@ -147,7 +147,7 @@ struct WebhookList {
 
 impl Printable for WebhookList {
     fn table(&self) -> String {
-        let columns = [left("ID"), whole("URL"), right("WAITING"), right("LAG"), left("REMARK")];
+        let columns = [left("ID"), whole("URL"), right("WAITING"), right("LAG"), left("REMARKS")];
         let mut table = Table::new(columns);
         for row in &self.webhooks {
             let behind = self.freshness.now_ms.saturating_sub(row.delivered_ms);

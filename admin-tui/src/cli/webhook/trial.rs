@@ -27,10 +27,10 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// Arguments of `quorumcall webhook test`.
 #[derive(Debug, Args)]
 pub struct WebhookTestArgs {
-    /// The webhook.
+    /// Webhook id.
     #[arg(value_name = "WEBHOOK", value_parser = parse_webhook)]
     pub webhook: WebhookId,
-    /// Why, for the audit trail: 1 to 200 bytes.
+    /// Reason to record in the audit log: 1 to 200 bytes.
     #[arg(long, value_name = "TEXT", value_parser = parse_reason)]
     pub reason: Option<Label>,
 }

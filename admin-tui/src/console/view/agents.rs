@@ -19,13 +19,13 @@ const fn columns(more: u16) -> [Column; 10] {
     [
         text("AGENT", 13 - more, 0),
         wide("NAME", 14, 5),
-        text("CITY", 10, 1),
+        text("SITE", 10, 1),
         wide("STATE", 14, 0),
         number("SINCE", 7 + more, 0),
         text("", 5, 2),
         number("CONTACTS", 8, 4),
         // Offers missed today (RONA).
-        number("LET RING", 8, 6),
+        number("MISSED", 8, 6),
         wide("QUEUES", 10, 3),
         text("MOVED UNTIL", 11 + more, 6),
     ]

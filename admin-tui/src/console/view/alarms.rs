@@ -24,15 +24,15 @@ const fn columns(more: u16) -> [Column; 5] {
     [
         text("ALARM", 24, 3),
         text("", 7 + more * 3, 0),
-        wide("WHAT", 40, 0),
+        wide("DETAIL", 40, 0),
         number("SINCE", 7 + more, 1),
-        text("KNOWN TO", 18 + more * 2, 2),
+        text("ACKED BY", 18 + more * 2, 2),
     ]
 }
 
 const SHAPE: Shape<stored::Alarm> = Shape {
     columns: [&columns(0), &columns(MORE)],
-    nothing: "nothing is wrong",
+    nothing: "no active alarms",
     id: |alarm| alarm.id.clone(),
     words: |alarm| {
         let who = alarm.acknowledged_by.as_deref().unwrap_or_default();
@@ -172,7 +172,7 @@ pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> 
         ]
     });
     if board.alarms.is_empty() && model.is_state_unknown(board) {
-        listing.nothing = "what is wrong now is not known";
+        listing.nothing = "alarm status is unknown";
     }
     listing
 }

@@ -61,21 +61,21 @@ fn changes(act: &Act) -> String {
 
 const COLUMNS: &[Column] = &[
     text("WHEN", 22, 3),
-    text("WHO", 12, 0),
-    text("DID", 16, 0),
-    wide("TO", 14, 0),
+    text("USER", 12, 0),
+    text("ACTION", 16, 0),
+    wide("OBJECT", 14, 0),
     wide("OUTCOME", 10, 2).up_to(14),
-    wide("WHY", 12, 1),
+    wide("REASON", 12, 1),
     // Fits an old and a new value. With the preceding columns, it exactly fills a 130-cell
     // terminal.
     wide("CHANGES", 30, 4),
-    wide("CAME BY", 16, 6),
-    wide("TAKEN BACK BY", 16, 5),
+    wide("ORIGIN", 16, 6),
+    wide("UNDO WITH", 16, 5),
 ];
 
 const SHAPE: Shape<Act> = Shape {
     columns: [COLUMNS; 2],
-    nothing: "nobody has changed anything since yesterday",
+    nothing: "no changes since yesterday",
     id,
     words: |act| {
         let reason = act.reason.as_deref().unwrap_or_default();

@@ -17,14 +17,14 @@ const COLUMNS: Columns = [&columns(0), &columns(MORE)];
 
 const fn columns(more: u16) -> [Column; 8] {
     [
-        number("PLACE", 5, 0),
+        number("POS", 5, 0),
         text("CONTACT", 20, 0),
         text("KIND", 8 + more, 4),
         number("PRIORITY", 8, 5),
         number("WAITED", 7 + more, 0),
         number("STEP", 4, 6),
         text("FROM", 10, 3),
-        wide("WHY IT WAITS", 34, 1),
+        wide("WAIT REASON", 34, 1),
     ]
 }
 
@@ -175,7 +175,7 @@ pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> 
                 cell(why(&contact.stage, &row.excluded, &board.sites, 0, REASONS_MAX)),
             ]
         }),
-        nothing: if place.filter.is_empty() { "nobody waits here" } else { NO_MATCH },
+        nothing: if place.filter.is_empty() { "queue is empty" } else { NO_MATCH },
         order: (place.order, place.descending),
         orders: CONTACT_COLUMNS,
     }

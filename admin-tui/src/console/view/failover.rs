@@ -28,7 +28,7 @@ const fn columns(more: u16) -> [Column; 4] {
         // In every language, the first two columns fit in 40 cells and the remark in 80.
         wide("PHASE", 27 - more * 2, 0),
         number("AFTER", 9 + more * 2, 0),
-        wide("REMARK", 36, 1),
+        wide("REMARKS", 36, 1),
         text("TIME", 9, 2),
     ]
 }
@@ -312,8 +312,8 @@ pub(super) fn listing<'a>(model: &'a Model, board: &'a Board, place: &Place) -> 
         }),
         nothing: match (course, model.page.lines.is_empty()) {
             (Some(_), _) => "nothing matches the filter",
-            (None, true) => "reading …",
-            (None, false) => "no node tells it",
+            (None, true) => "loading …",
+            (None, false) => "no data from nodes",
         },
         order: (0, false),
         orders: &[],
@@ -349,7 +349,7 @@ pub(super) fn name(model: &Model, id: &str) -> Option<String> {
 /// This is useful because the cluster keeps reports only for drills.
 pub(crate) fn phases_text(model: &Model) -> Option<String> {
     let all = phases(model, model.board()?, model.page.course.as_ref()?);
-    let headings = ["PHASE", "AFTER", "TIME", "REMARK"].map(fixed).join(" | ");
+    let headings = ["PHASE", "AFTER", "TIME", "REMARKS"].map(fixed).join(" | ");
     let title = model.view().title();
     let mut text = format!("# {title}\n\n| {headings} |\n|---|---|---|---|\n");
     for Phase { what, at_ms, after, remark, .. } in &all {

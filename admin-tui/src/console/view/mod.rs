@@ -64,7 +64,7 @@ pub(crate) fn listing<'a>(model: &'a Model, view: &View, place: &Place) -> Optio
         View::Timeline => timeline::listing(model, place),
         View::Found(line) => match model.finding.as_ref().filter(|it| it.line == *line) {
             Some(Finding { found: Some(found), .. }) => found::listing(found, place),
-            Some(_) => Listing { nothing: "no node tells it", ..Listing::empty(place) },
+            Some(_) => Listing { nothing: "no data from nodes", ..Listing::empty(place) },
             None => Listing::empty(place),
         },
         View::Failover(_) => failover::listing(model, board, place),

@@ -13,12 +13,12 @@ use crate::output::duration;
 const fn columns(more: u16) -> [Column; 13] {
     [
         number("NODE", 4 + more / 2, 0),
-        text("CITY", 10, 0),
+        text("SITE", 10, 0),
         text("ROLE", 8 + more, 2),
         text("STATE", 9 + more, 0),
         number("APPLIED", 9, 5),
         number("LAG", 5, 1),
-        number("HEARD", 7 + more, 7),
+        number("SEEN", 7 + more, 7),
         number("RTT", 7, 3),
         number("CLOCK", 7, 6),
         number("DISK FREE", 9, 4),

@@ -9,7 +9,7 @@ use crate::console::operations::Operation;
 const fn columns(more: u16) -> [Column; 4] {
     [
         text("KIND", 6 + more * 2, 1),
-        text("WHAT", 12, 0),
+        text("DETAIL", 12, 0),
         wide("PROGRESS", 24, 0),
         text("ENDS", 22 + more, 2),
     ]
@@ -17,7 +17,7 @@ const fn columns(more: u16) -> [Column; 4] {
 
 const SHAPE: Shape<Operation> = Shape {
     columns: [&columns(0), &columns(MORE)],
-    nothing: "nothing is running: no drain, no drill, no closed queue, no move, no node that joins",
+    nothing: "no operations in progress (drains, drills, closed queues, moves or joining nodes)",
     id: Operation::id,
     words: |operation| {
         let Operation { kind, what, progress, .. } = operation;

@@ -36,15 +36,15 @@ const fn columns(more: u16, curve: &'static str, quarters: u16) -> [Column; 18] 
         wide("NAME", 7, 7),
         text("OPEN", 6 + more, 1),
         number("WAITING", 7, 0),
-        number("OLDEST", 7 + more, 0),
-        number("LEVEL NOW", 9, 1),
+        number("MAX WAIT", 7 + more, 0),
+        number("SL NOW", 9, 1),
         number("TARGET", 6 + more / 2, 1),
         text(curve, quarters, 2),
         number("TODAY", 7, 4),
         number("ASA", 6 + more, 5),
         number("ABANDONED", 9, 7),
-        number("EXPECTED", 8 + more, 8),
-        number("FREE", 4, 3),
+        number("EST WAIT", 8 + more, 8),
+        number("AVAIL", 4, 3),
         number("BUSY", 5, 3),
         number("NOT READY", 9, 8),
         number("LOST", 4, 11),
@@ -67,7 +67,7 @@ fn columns_in(width: u16) -> (u16, &'static [Column]) {
 
 const SHAPE: Shape<QueueRow> = Shape {
     columns: SPARKLINE_LAYOUTS[0].1,
-    nothing: "the centre has no queues yet: `quorumcall apply -f centre.toml` makes them",
+    nothing: "no queues yet: create them with `quorumcall apply -f centre.toml`",
     id: |queue| queue.id.clone(),
     words: |queue| {
         let state = queue.open_text();

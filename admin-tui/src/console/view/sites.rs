@@ -12,7 +12,7 @@ use crate::output::duration;
 
 const fn columns(more: u16) -> [Column; 12] {
     [
-        text("CITY", 10, 0),
+        text("SITE", 10, 0),
         wide("NAME", 8, 9).up_to(24),
         text("STATE", 14 + more, 0),
         text("NODES", 6, 3),
@@ -20,7 +20,7 @@ const fn columns(more: u16) -> [Column; 12] {
         number("RTT", 6, 6),
         number("LAG", 4, 7),
         number("AGENTS", 6, 1),
-        number("FREE", 4, 4),
+        number("AVAIL", 4, 4),
         number("BUSY", 7, 5),
         number("WITH AGENTS", 11 - more, 4),
         number("WAITING", 7, 1),
@@ -29,7 +29,7 @@ const fn columns(more: u16) -> [Column; 12] {
 
 const SHAPE: Shape<SiteRow> = Shape {
     columns: [&columns(0), &columns(MORE)],
-    nothing: "the cluster has no cities yet",
+    nothing: "the cluster has no sites yet",
     id: |site| site.id.clone(),
     words: |site| format!("{} {} {} {}", site.id, site.name, site.state, site.state_text()),
     orders: &[1, 2, 3, 7, 8, 9, 10, 11],

@@ -24,7 +24,7 @@ const LABEL_WIDTH: u16 = 9;
 const FULL_HEIGHT_MIN: u16 = 14;
 
 const COLUMNS: &[Column] =
-    &[text("DAY", 10, 3), text("TIME", 11, 0), text("WHO", 12, 2), wide("WHAT HAPPENED", 20, 0)];
+    &[text("DAY", 10, 3), text("TIME", 11, 0), text("USER", 12, 2), wide("EVENT", 20, 0)];
 /// The sortable columns. The default order is by time.
 const WHO_COLUMN: usize = 2;
 const WHAT_COLUMN: usize = 3;
@@ -58,11 +58,11 @@ pub(super) fn listing<'a>(model: &'a Model, place: &Place) -> Listing<'a> {
             vec![cell(day), cell(clock), cell(who), styled_cell(what, *tone)]
         }),
         nothing: match (timeline.is_told(), &timeline.failure) {
-            (true, None) if !timeline.is_whole() => "reading …",
+            (true, None) if !timeline.is_whole() => "loading …",
             (true, _) if !place.filter.is_empty() => NO_MATCH,
-            (true, _) => "nothing is kept of that time, or nothing happened",
-            (false, Some(_)) => "no node tells it",
-            (false, None) => "reading …",
+            (true, _) => "no events recorded or retained for this period",
+            (false, Some(_)) => "no data from nodes",
+            (false, None) => "loading …",
         },
         order: (place.order, place.descending),
         orders: &[WHO_COLUMN, WHAT_COLUMN],

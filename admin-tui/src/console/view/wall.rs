@@ -238,7 +238,7 @@ fn draw_queue_tile(canvas: &mut Canvas<'_>, model: &Model, board: &Board, queue:
     let waiting = Number { name: fixed("WAITING"), number, unit: "" };
     draw_number(&mut canvas.part(part(x, half - 1)), &waiting, waits);
     let (number, tone) = level(queue);
-    let level = Number { name: fixed("LEVEL NOW"), number, unit: "%" };
+    let level = Number { name: fixed("SL NOW"), number, unit: "%" };
     draw_number(&mut canvas.part(part(x + half, width - half)), &level, tone);
     let above = 2 + size.lines();
     let area = Rect { y: y + above, height: height.saturating_sub(above), ..canvas.area };

@@ -67,7 +67,8 @@ impl<'a> Reader<'a> {
             let name = path.strip_prefix(self.folder).unwrap_or(&path).display().to_string();
             let text = self.text(&path, from)?;
             if text.contains(char::REPLACEMENT_CHARACTER) {
-                let note = format!("{name} is not UTF-8: letters that are � here were lost");
+                let note =
+                    format!("{name} is not valid UTF-8: invalid characters were replaced with �");
                 self.config.passed_over.push(note);
             }
             self.parse_lines(&name.into(), &text, &mut section)?;
@@ -107,7 +108,7 @@ impl<'a> Reader<'a> {
         for (line, number) in text.split('\n').zip(1..) {
             let place = Place { file: Rc::clone(file), line: number };
             if line.len() > LINE_BYTES_MAX {
-                self.record_ignored(&place, "longer than Asterisk reads");
+                self.record_ignored(&place, "line exceeds Asterisk's length limit");
                 continue;
             }
             let line = without_comments(line, &mut comments);
@@ -203,11 +204,13 @@ impl<'a> Reader<'a> {
         let argument = unquoted(strip(argument));
         match &*word.to_ascii_lowercase() {
             "include" | "tryinclude" if argument.is_empty() => {
-                self.record_ignored(place, "it includes nothing");
+                self.record_ignored(place, "include directive without a file name");
             }
             word @ ("include" | "tryinclude") => {
                 let Some(paths) = include::files(self.folder, argument) else {
-                    let why = format!("{argument} is outside of the folder, and was not read");
+                    let why = format!(
+                        "{argument} is outside the configuration directory and was not read"
+                    );
                     self.record_ignored(place, &why);
                     return Ok(());
                 };
@@ -220,10 +223,10 @@ impl<'a> Reader<'a> {
             "exec" => {
                 self.record_ignored(
                     place,
-                    &format!("`{argument}` was not run: what it prints is missing"),
+                    &format!("`{argument}` was not executed, so its output is missing"),
                 );
             }
-            _ => self.record_ignored(place, &format!("#{word} is not known")),
+            _ => self.record_ignored(place, &format!("unknown directive #{word}")),
         }
         Ok(())
     }
@@ -244,7 +247,7 @@ impl<'a> Reader<'a> {
             None => (line, 0),
         };
         let Some(equals) = line[first..].find('=').map(|at| first + at) else {
-            self.record_ignored(place, "there is no = in it");
+            self.record_ignored(place, "missing =");
             return Ok(());
         };
         let (name, value) = (&line[..equals], &line[equals + 1..]);
@@ -262,7 +265,7 @@ impl<'a> Reader<'a> {
             None => (strip(name), value.strip_prefix('>').unwrap_or(value)),
         };
         if name.is_empty() {
-            self.record_ignored(place, "there is no name in it");
+            self.record_ignored(place, "missing setting name");
             return Ok(());
         }
         settings.push(Rc::new(Setting { name: name.into(), value: strip(value).into() }));
@@ -281,7 +284,7 @@ impl<'a> Reader<'a> {
     fn record_ignored(&mut self, place: &Place, why: &str) {
         let passed_over = &mut self.config.passed_over;
         match passed_over.len() {
-            IGNORED_LINES_MAX => passed_over.push("more lines were passed over".into()),
+            IGNORED_LINES_MAX => passed_over.push("further lines were skipped".into()),
             more if more > IGNORED_LINES_MAX => {}
             _ => passed_over.push(format!("{place}: {why}")),
         }

@@ -86,7 +86,7 @@ impl Period {
 }
 
 fn wrong(name: &str, text: &str, form: &str) -> Problem {
-    Problem::bad_request(format!("the parameter {name:?} is {text:?}: write {form}"))
+    Problem::bad_request(format!("invalid value {text:?} for parameter {name:?}: expected {form}"))
 }
 
 /// Parses an interval length into milliseconds.
@@ -100,7 +100,7 @@ fn parse_interval(text: &str) -> Result<u64, Problem> {
     let divides_days =
         |length: &Millis| length.0.is_multiple_of(INTERVAL.0) && DAY.0.is_multiple_of(length.0);
     let fits = |length: &Millis| *length == WEEK || divides_days(length);
-    let form = "week, day, or 15m, 30m, 1h …: a whole number of intervals makes 24 hours";
+    let form = "week, day, or an interval that divides 24 hours evenly (15m, 30m, 1h …)";
     length.filter(fits).map(|length| length.0).ok_or_else(|| wrong("by", text, form))
 }
 
@@ -149,7 +149,7 @@ fn parse_id<T>(
     let Some(text) = query.text(name) else { return Ok(None) };
     match parse(text) {
         Ok(_) => Ok(Some(text.to_owned())),
-        Err(why) => Err(Problem::bad_request(format!("the parameter {name:?}: {why}"))),
+        Err(why) => Err(Problem::bad_request(format!("invalid parameter {name:?}: {why}"))),
     }
 }
 
@@ -172,7 +172,7 @@ pub(super) fn asked(
 pub(super) fn wanted(query: &Query) -> Result<api::ListRecordsRequest, Problem> {
     let page_size = query.number::<u32>("limit")?;
     if page_size > CONTACTS_MAX {
-        let why = format!("the parameter \"limit\" is at most {CONTACTS_MAX}");
+        let why = format!("parameter \"limit\" must be at most {CONTACTS_MAX}");
         return Err(Problem::bad_request(why));
     }
     let outcome = query.text("outcome").map(parse_outcome).transpose()?;

@@ -16,35 +16,36 @@ use crate::http::query::Query;
 use crate::http::views::{self, ReasonKind, Time};
 use crate::http::visit::Visit;
 
-/// A page of states.
+/// A page of agent states.
 #[derive(Serialize, JsonSchema)]
 #[schemars(inline, description = "")]
 pub(in crate::http) struct States {
     states: Vec<AgentState>,
-    /// For the next page, as `after`. Null: there is nothing more. A page with few states, or none, may have one.
+    /// Cursor to pass as `after` for the next page; null on the last page. A short or empty page
+    /// may still have one.
     next: Option<String>,
-    /// Whether the node that answered may lack states.
+    /// Whether the responding node may lack some states.
     incomplete: bool,
 }
 
 #[derive(Serialize, JsonSchema)]
 #[schemars(inline)]
 struct AgentState {
-    /// ready, not-ready or unreachable.
+    /// Agent state: ready, not-ready or unreachable.
     state: &'static str,
-    /// Why the agent is not ready, as the agent or a supervisor said.
+    /// Not-ready reason given by the agent or a supervisor.
     reason: Option<String>,
-    /// Who or what says why. null: the agent was ready, or cut off.
+    /// Source of the reason; null if the agent was ready or unreachable.
     reason_kind: Option<ReasonKind>,
-    /// Who set it. null: the agent, or nobody.
+    /// Principal who set the state; null if set by the agent or automatically.
     set_by: Option<String>,
-    /// Where the agent worked.
+    /// Site at which the agent worked.
     site: String,
-    /// When it began.
+    /// Start time.
     began_at: Option<Time>,
-    /// When it was over. null: it goes on.
+    /// End time; null if the state is current.
     ended_at: Option<Time>,
-    /// How much of it was in the time that was asked for, as reports count it.
+    /// Time in this state within the requested period, as counted in reports.
     counted_ms: u64,
 }
 

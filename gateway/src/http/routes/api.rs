@@ -22,55 +22,61 @@ use crate::http::views::{
 use crate::http::waiting::{Closure, NewQueue, Removal};
 use crate::http::webhooks::{NewWebhook, Registered, Webhook, Webhooks};
 
-const READER_ROLES: &str = "Needs one of the roles viewer, supervisor, operator, admin, gateway.";
+const READER_ROLES: &str =
+    "Requires one of these roles: viewer, supervisor, operator, admin, gateway.";
 const COUNTERS: &str =
-    "Needs one of the roles viewer, supervisor, operator, admin, gateway, wallboard.";
-const REPORT_DESCRIPTION: &str = "Needs one of the roles viewer, supervisor, operator, admin, gateway. At most 400 days and 100,000 rows, in whole quarters of an hour.";
-const INGRESS_ROLES: &str = "Needs one of the roles ingress, gateway.";
+    "Requires one of these roles: viewer, supervisor, operator, admin, gateway, wallboard.";
+const REPORT_DESCRIPTION: &str = "Requires one of these roles: viewer, supervisor, operator, admin, gateway. Limited to 400 \
+     days and 100,000 rows, in whole 15-minute intervals.";
+const INGRESS_ROLES: &str = "Requires the ingress or gateway role.";
 const SUPERVISOR_ROLES: &str =
-    "Needs the role supervisor, and a session instead of a key. It stands in the audit trail.";
-const CLOSE_ROLES: &str = "Needs one of the roles supervisor, operator, and a session instead of a key. It stands in the audit trail.";
-const WEBHOOK_READER_ROLES: &str = "Needs one of the roles operator, admin, gateway.";
+    "Requires the supervisor role and a user session, not an API key. Recorded in the audit log.";
+const CLOSE_ROLES: &str = "Requires the supervisor or operator role and a user session, not an API key. Recorded in \
+     the audit log.";
+const WEBHOOK_READER_ROLES: &str = "Requires one of these roles: operator, admin, gateway.";
 
 /// Response statuses, with their descriptions.
 type Statuses = &'static [(u16, &'static str)];
 
-const LIVE_STATUSES: Statuses =
-    &[(200, "As it is now; `as_of` is the moment up to which that holds.")];
-const REPORT_STATUSES: Statuses = &[(200, "What was counted until `as_of`.")];
+const LIVE_STATUSES: Statuses = &[(200, "The current state, as of the time in `as_of`.")];
+const REPORT_STATUSES: Statuses = &[(200, "Statistics up to the time in `as_of`.")];
 
 const FROM: Parameter = text(
     "from",
-    "The beginning: a day of the centre's calendar, as `2026-12-21`, or a time of RFC 3339. Without it, the beginning of today.",
+    "Start of the period: a date in the centre's calendar, such as `2026-12-21`, or an RFC 3339 \
+     timestamp. Defaults to the start of today.",
 );
 const TO: Parameter = text(
     "to",
-    "The end, written like the beginning; of a day it is the first moment. Without it, now.",
+    "End of the period, in the same format as `from`; a date means the start of that day. \
+     Defaults to now.",
 );
 const BY: Parameter = text(
     "by",
-    "A row for each interval of this length: `15m`, `30m`, `1h` …, `day` or `week`. Whole quarters of an hour, of which a whole \
-     number makes 24 hours, or weeks from Monday on. Without it, one row for all of the time.",
+    "Interval per row: `15m`, `30m`, `1h` …, `day` or `week`. It must be a multiple of 15 \
+     minutes that divides 24 hours evenly, or a week, which starts on Monday. Defaults to one \
+     row for the whole period.",
 );
-const NEXT: Parameter = text("after", "The `next` of the page before.");
+const NEXT: Parameter = text("after", "The `next` cursor of the previous page.");
 const SKIP: Parameter = Parameter {
     name: "skip",
-    about: "Leaves out as many.",
+    about: "Number of items to skip.",
     schema: || json!({ "type": "integer", "minimum": 0 }),
 };
 const LIMIT: Parameter = Parameter {
     name: "limit",
-    about: "Most on a page.",
+    about: "Maximum number of items per page.",
     schema: || json!({ "type": "integer", "minimum": 1, "maximum": CONTACTS_MAX, "default": 100 }),
 };
 const CHANNEL: Parameter = Parameter {
     name: "channel",
-    about: "Only contacts of this kind, as it was at their end.",
+    about: "Only contacts of this kind at the time they closed.",
     schema: || one_of(all::<stored::Channel>().map(channel)),
 };
 const COMPARE_DAYS: Parameter = Parameter {
     name: "compare_days",
-    about: "Also the same time so many days before, as `earlier` in each row: 7 for the week before.",
+    about: "Offset in days of a comparison period, returned as `earlier` in each row: 7 for the \
+            previous week.",
     schema: || json!({ "type": "integer", "minimum": 1, "maximum": COMPARE_DAYS_MAX }),
 };
 
@@ -88,7 +94,7 @@ const fn api_route(
 }
 
 const fn supervisor_route(path: &'static str, calls: &'static str, what: Supervises) -> Route {
-    api_route("POST", path, calls, Asks::Supervises(what)).answers::<Done>(&[(200, "It is done.")])
+    api_route("POST", path, calls, Asks::Supervises(what)).answers::<Done>(&[(200, "Success.")])
 }
 
 const fn report_route(path: &'static str, subject: ReportSubject) -> Route {
@@ -100,49 +106,50 @@ const fn report_route(path: &'static str, subject: ReportSubject) -> Route {
 /// All routes of the API.
 pub const ROUTES: &[Route] = &[
     route("GET", "/v1/openapi.json", None, Does::OpenApi)
-        .says("describe", "This document", "")
+        .says("describe", "Get this OpenAPI document", "")
         .answers::<Map<String, Value>>(&[(200, "OpenAPI 3.1.")]),
     route("GET", "/v1/errors/{code}", None, Does::Explain)
-        .says("explainError", "What an error means, and what to do", "")
+        .says("explainError", "Explain an error code", "")
         .answers::<String>(&[(200, "A page.")]),
     api_route("GET", "/v1/contacts", "Reads/ListContacts", Asks::ListContacts)
-        .says("listContacts", "Contacts that wait or are with agents, by place", READER_ROLES)
+        .says("listContacts", "List waiting and active contacts in queue order", READER_ROLES)
         .with(&[
-            text("queue", "Only those of this queue."),
-            text("site", "Only those of this city."),
-            text("state", "Only those in this state."),
-            text("text", "Only those whose id contains this."),
+            text("queue", "Filter by queue."),
+            text("site", "Filter by site."),
+            text("state", "Filter by state."),
+            text("text", "Filter by a substring of the ID."),
             EXPORT,
             SKIP,
             LIMIT,
         ])
         .answers::<AsOf<Contacts>>(LIVE_STATUSES),
     api_route("POST", "/v1/contacts", "Contacts/Enqueue", Asks::AddContact)
-        .says("addContact", "Puts a contact in under an id that it is given", INGRESS_ROLES)
+        .says("addContact", "Enqueue a contact with a generated ID", INGRESS_ROLES)
         .body::<NewContact>()
         .answers::<PutIn>(&[(
             201,
-            "It is in, on disk in a majority of the nodes. `Location` has its address.",
+            "The contact is enqueued and persisted on a quorum of nodes. `Location` contains its \
+             URL.",
         )]),
     api_route("PUT", "/v1/contacts/{contact}", "Contacts/Enqueue", Asks::PutContact)
-        .says("putContact", "Puts a contact in; a repeat changes nothing", INGRESS_ROLES)
+        .says("putContact", "Enqueue a contact with the given ID (idempotent)", INGRESS_ROLES)
         .body::<NewContact>()
-        .answers::<PutIn>(&[(200, "It is in, on disk in a majority of the nodes.")]),
+        .answers::<PutIn>(&[(200, "The contact is enqueued and persisted on a quorum of nodes.")]),
     api_route("GET", "/v1/contacts/{contact}", "Reads/GetContact", Asks::GetContact)
-        .says("getContact", "A contact, live or closed", READER_ROLES)
+        .says("getContact", "A live or closed contact", READER_ROLES)
         .answers::<AsOf<Contact>>(LIVE_STATUSES),
     api_route("DELETE", "/v1/contacts/{contact}", "Contacts/HangUp", Asks::WithdrawContact)
-        .says("withdrawContact", "Takes a contact back, or ends its conversation", INGRESS_ROLES)
-        .ends(&[(204, "It is done, or was before.")]),
+        .says("withdrawContact", "Withdraw a contact or end its conversation", INGRESS_ROLES)
+        .ends(&[(204, "The contact is withdrawn, or already was.")]),
     api_route("GET", "/v1/contacts/{contact}/records", "Reads/GetContact", Asks::ListRecords)
-        .says("listRecords", "What is left of a contact that is closed, the latest first", READER_ROLES)
+        .says("listRecords", "List the records of a closed contact, newest first", READER_ROLES)
         .answers::<AsOf<Records>>(LIVE_STATUSES),
     supervisor_route(
         "/v1/contacts/{contact}/listen",
         "Administration/SteerContact",
         Supervises::Overhear,
     )
-    .says("listen", "Has a phone ring, from which a supervisor hears a conversation", SUPERVISOR_ROLES)
+    .says("listen", "Monitor a conversation from a supervisor's phone", SUPERVISOR_ROLES)
     .body::<Ear>(),
     supervisor_route(
         "/v1/contacts/{contact}/move",
@@ -151,7 +158,7 @@ pub const ROUTES: &[Route] = &[
     )
     .says(
         "moveContact",
-        "Lets a contact that nobody has answered wait in another queue",
+        "Move an unanswered contact to another queue",
         SUPERVISOR_ROLES,
     )
     .body::<NewQueue>(),
@@ -160,66 +167,66 @@ pub const ROUTES: &[Route] = &[
         "Administration/SteerContact",
         Supervises::RemoveContact,
     )
-    .says("removeContact", "Turns away a contact that nobody has answered", SUPERVISOR_ROLES)
+    .says("removeContact", "Reject an unanswered contact and remove it from its queue", SUPERVISOR_ROLES)
     .body::<Removal>(),
     api_route("GET", "/v1/offers", "Reads/ListContacts", Asks::ListOffers)
-        .says("listOffers", "Contacts that agents are offered at this moment", READER_ROLES)
-        .with(&[text("queue", "Only those of this queue."), SKIP, LIMIT])
+        .says("listOffers", "List current offers to agents", READER_ROLES)
+        .with(&[text("queue", "Filter by queue."), SKIP, LIMIT])
         .answers::<AsOf<Offers>>(LIVE_STATUSES),
     api_route("GET", "/v1/queues", "Reads/ListQueues", Asks::ListQueues)
         .says("listQueues", "All queues", COUNTERS)
         .answers::<AsOf<Queues>>(LIVE_STATUSES),
     api_route("GET", "/v1/queues/{queue}", "Reads/ListQueues", Asks::GetQueue)
-        .says("getQueue", "One queue", COUNTERS)
+        .says("getQueue", "Get a queue", COUNTERS)
         .answers::<AsOf<Queue>>(LIVE_STATUSES),
     supervisor_route("/v1/queues/{queue}/close", "Administration/Configure", Supervises::CloseQueue)
-        .says("closeQueue", "Closes a queue until a time, whatever its opening hours say", CLOSE_ROLES)
+        .says("closeQueue", "Close a queue until a given time, overriding its opening hours", CLOSE_ROLES)
         .body::<Closure>(),
     supervisor_route("/v1/queues/{queue}/reopen", "Administration/Configure", Supervises::ReopenQueue)
-        .says("reopenQueue", "Ends the closure of a queue before its time", CLOSE_ROLES)
+        .says("reopenQueue", "Reopen a closed queue early", CLOSE_ROLES)
         .body::<EarlyEnd>(),
     api_route("GET", "/v1/agents", "Reads/ListAgents", Asks::ListAgents)
-        .says("listAgents", "Agents by id", COUNTERS)
+        .says("listAgents", "List agents, sorted by ID", COUNTERS)
         .with(&[
-            text("queue", "Only those who serve this queue now."),
-            text("site", "Only those who work there, or, offline, belong there."),
-            text("skill", "Only those who have this skill."),
-            text("text", "Only those whose id or name contains this."),
-            text("after", "Only those after this id: the last one of the page before."),
+            text("queue", "Only agents who currently serve this queue."),
+            text("site", "Only agents working at this site, and offline agents whose home site it is."),
+            text("skill", "Only agents with this skill."),
+            text("text", "Filter by a substring of the ID or name."),
+            text("after", "Only agents after this ID: the last ID of the previous page."),
             LIMIT,
         ])
         .answers::<AsOf<Agents>>(LIVE_STATUSES),
     api_route("GET", "/v1/agents/{agent}", "Reads/GetAgent", Asks::GetAgent)
-        .says("getAgent", "One agent", READER_ROLES)
+        .says("getAgent", "Get an agent", READER_ROLES)
         .answers::<AsOf<Agent>>(LIVE_STATUSES),
     api_route("GET", "/v1/agents/{agent}/states", "Reads/ListAgentStates", Asks::ListAgentStates)
-        .says("listAgentStates", "When an agent was ready or not, and why, the oldest first", READER_ROLES)
+        .says("listAgentStates", "List an agent's state history with reasons, oldest first", READER_ROLES)
         .with(&[FROM, TO, NEXT, LIMIT])
         .answers::<AsOf<States>>(&[(
             200,
-            "States of that time. There are none while the agent was not logged in.",
+            "The states in the period. Time spent logged out has no entries.",
         )]),
     supervisor_route("/v1/agents/{agent}/state", "Administration/SteerAgent", Supervises::SteerAgent)
-        .says("steerAgent", "Make an agent ready, not ready, or log them out", SUPERVISOR_ROLES)
+        .says("steerAgent", "Set an agent to ready or not ready, or log the agent out", SUPERVISOR_ROLES)
         .body::<NewState>(),
     supervisor_route("/v1/agents/{agent}/move", "Administration/Configure", Supervises::MoveAgent)
-        .says("moveAgent", "Lets an agent serve other queues, for a while or for good", SUPERVISOR_ROLES)
+        .says("moveAgent", "Move an agent to other queues, temporarily or permanently", SUPERVISOR_ROLES)
         .body::<Move>(),
     supervisor_route(
         "/v1/agents/{agent}/move-back",
         "Administration/Configure",
         Supervises::EndAgentMove,
     )
-    .says("moveAgentBack", "Ends the move of an agent before its time", SUPERVISOR_ROLES)
+    .says("moveAgentBack", "End an agent's temporary move early", SUPERVISOR_ROLES)
     .body::<EarlyEnd>(),
     api_route("GET", "/v1/sites", "Reads/GetCluster", Asks::ListSites)
-        .says("listSites", "All cities", COUNTERS)
+        .says("listSites", "All sites", COUNTERS)
         .answers::<AsOf<Sites>>(LIVE_STATUSES),
     api_route("GET", "/v1/sites/{site}", "Reads/GetCluster", Asks::GetSite)
-        .says("getSite", "One city", COUNTERS)
+        .says("getSite", "Get a site", COUNTERS)
         .answers::<AsOf<Site>>(LIVE_STATUSES),
     report_route("/v1/reports/queues", ReportSubject::Queues)
-        .says("reportQueues", "What happened to the contacts of each queue", REPORT_DESCRIPTION)
+        .says("reportQueues", "Report contact statistics by queue", REPORT_DESCRIPTION)
         .with(&[
             FROM,
             TO,
@@ -229,66 +236,71 @@ pub const ROUTES: &[Route] = &[
             // Repeat contacts are counted for queues only.
             Parameter {
                 name: "repeat_days",
-                about: "Also which customers came again within this number of days after an answer, as `repeats` in each row. It \
-                        needs the records of contacts from so many days before `from` on.",
+                about: "Window in days after an answered contact for counting repeat contacts, \
+                        returned as `repeats` in each row. Requires contact records from that \
+                        many days before `from`.",
                 schema: || json!({ "type": "integer", "minimum": 1, "maximum": REPEAT_DAYS_MAX }),
             },
         ]),
     report_route("/v1/reports/agents", ReportSubject::Agents).says(
         "reportAgents",
-        "What each agent did, and when they were ready or not",
+        "Report activity and state times by agent",
         REPORT_DESCRIPTION,
     ),
     report_route("/v1/reports/sites", ReportSubject::Sites).says(
         "reportSites",
-        "What happened in each city",
+        "Report statistics by site",
         REPORT_DESCRIPTION,
     ),
     api_route("GET", "/v1/reports/contacts", "Reads/ListRecords", Asks::ListClosedContacts)
         .says(
             "reportContacts",
-            "The closed contacts behind the numbers of reports, and those that somebody looks for",
+            "Search closed contacts, or list those behind a report figure",
             READER_ROLES,
         )
         .with(&[
             FROM,
             TO,
-            text("queue", "Only those that were in this queue."),
-            text("agent", "Only those that this agent answered, or had last."),
-            text("site", "Only those whose media was in this city."),
+            text("queue", "Only contacts that were in this queue."),
+            text("agent", "Only contacts that this agent answered or was the last to handle."),
+            text("site", "Only contacts whose media was at this site."),
             CHANNEL,
             Parameter {
                 name: "outcome",
-                about: "Only those that ended so.",
+                about: "Filter by outcome.",
                 schema: || one_of(all::<stored::Outcome>().map(outcome)),
             },
             Parameter {
                 name: "counted_as",
-                about: "Only those that this number of a report counts. `queue`, `agent` and `site` then say whose number it is, \
-                        and `from` and `to` its time: contacts may have been closed later.",
+                about: "Only contacts counted in this report figure. `queue`, `agent` and `site` \
+                        then select the figure's row, and `from` and `to` its period; the \
+                        contacts may have closed later.",
                 schema: || one_of(all::<CountedAs>().map(counted_as)),
             },
             Parameter {
                 name: "repeat_days",
-                about: "For `repeat`, `first-contact`, `resolved`, `too-early` and `unknown-customer`: within this number of days \
-                        after an answer.",
+                about: "Window in days after an answered contact, for `repeat`, `first-contact`, \
+                        `resolved`, `too-early` and `unknown-customer`.",
                 schema: || json!({ "type": "integer", "minimum": 1, "maximum": REPEAT_DAYS_MAX, "default": REPEAT_DAYS }),
             },
             Parameter {
                 name: "call_back",
-                about: "Only customers to call back: those who gave up, or whose contact ended as `outcome` says, whom no agent has \
-                        answered since, and whose number or id is known. Each is there once, with the last of these contacts.",
+                about: "Only customers to call back: those who abandoned (or whose contact ended \
+                        with `outcome`), have not been answered since, and have a known number \
+                        or ID. Each customer appears once, with their latest such contact.",
                 schema: || json!({ "type": "boolean", "default": false }),
             },
             text(
                 "text",
-                "Only those with all these words, or parts of them, in an attribute or in the notes: `refund 4567`.",
+                "Only contacts whose attributes or notes contain all these words or word \
+                 fragments, such as `refund 4567`.",
             ),
-            text("disposition", "Only those with this result, as an agent noted it last."),
+            text("disposition", "Filter by the last disposition that an agent set."),
             EXPORT,
             Parameter {
                 name: "newest_first",
-                about: "The latest first, and pages go back in time. Otherwise the oldest come first.",
+                about: "Whether to sort newest first and page backwards in time. The default is \
+                        oldest first.",
                 schema: || json!({ "type": "boolean", "default": false }),
             },
             NEXT,
@@ -296,60 +308,63 @@ pub const ROUTES: &[Route] = &[
         ])
         .answers::<AsOf<ClosedContacts>>(&[(
             200,
-            "Contacts that were closed in that time, or that a number counts.",
+            "Contacts closed in the period, or counted in the given figure.",
         )]),
     api_route("GET", "/v1/curves", "History/GetScreen", Asks::GetTimeSeries)
-        .says("getCurves", "The last hours of each queue", COUNTERS)
+        .says("getCurves", "Recent time series of each queue", COUNTERS)
         .with(&[Parameter {
             name: "hours",
-            about: "Of how many hours.",
+            about: "Number of hours to return.",
             schema: || json!({ "type": "integer", "minimum": 1, "maximum": HOURS_MAX, "default": HOURS }),
         }])
         .answers::<Curves>(&[(
             200,
-            "A point for each quarter of an hour, at its end. The last one is now.",
+            "One point at the end of each 15-minute interval. The last point is the current time.",
         )]),
     api_route("GET", "/v1/events", "Watches/Watch", Asks::Watch)
         .says(
             "watch",
-            "What happens to contacts and agents, as server-sent events with CloudEvents 1.0 in them",
+            "Stream contact and agent events as server-sent events in CloudEvents 1.0 format",
             READER_ROLES,
         )
         .with(&[Parameter {
             name: "about",
-            about: "Only events of these.",
+            about: "Filter by event subject.",
             schema: || one_of(["contact", "agent"].into_iter()),
         }])
         .answers::<String>(&[(
             200,
-            "Goes on until you leave, an hour at most. Come back with `Last-Event-ID`, to any gateway. Each `data` is a `CloudEvent`.",
+            "The stream stays open until the client disconnects, for at most one hour. Reconnect \
+             to any gateway with `Last-Event-ID`. Each `data` field is a `CloudEvent`.",
         )]),
     api_route("GET", "/v1/webhooks", "Reads/ListWebhooks", Asks::ListWebhooks)
-        .says("listWebhooks", "Webhooks, and how far their events have come", WEBHOOK_READER_ROLES)
+        .says("listWebhooks", "List webhooks and their delivery progress", WEBHOOK_READER_ROLES)
         .answers::<AsOf<Webhooks>>(LIVE_STATUSES),
     api_route("GET", "/v1/webhooks/{webhook}", "Reads/ListWebhooks", Asks::GetWebhook)
-        .says("getWebhook", "One webhook", WEBHOOK_READER_ROLES)
+        .says("getWebhook", "Get a webhook", WEBHOOK_READER_ROLES)
         .answers::<AsOf<Webhook>>(LIVE_STATUSES),
     api_route("PUT", "/v1/webhooks/{webhook}", "Administration/Configure", Asks::PutWebhook)
         .says(
             "putWebhook",
-            "Registers a webhook, or changes it",
-            "Needs the role admin. It is sent a test event. One that was there goes on where it was. It stands in the audit trail.",
+            "Create or update a webhook",
+            "Requires the admin role. A test event is sent to the webhook. An existing webhook \
+             resumes from its current position. Recorded in the audit log.",
         )
         .body::<NewWebhook>()
-        .answers::<Registered>(&[(200, "It is changed."), (201, "It is registered.")]),
+        .answers::<Registered>(&[(200, "The webhook was updated."), (201, "The webhook was created.")]),
     api_route("DELETE", "/v1/webhooks/{webhook}", "Administration/Configure", Asks::DeleteWebhook)
         .says(
             "deleteWebhook",
-            "Sends no more events to a webhook",
-            "Needs the role admin. It stands in the audit trail.",
+            "Remove a webhook",
+            "Requires the admin role. Recorded in the audit log.",
         )
-        .with(&[text("reason", "Why, for the audit trail.")])
-        .ends(&[(204, "It is done.")]),
+        .with(&[text("reason", "Reason for the audit log.")])
+        .ends(&[(204, "Success.")]),
 ];
 
 const EXPORT: Parameter = Parameter {
     name: "export",
-    about: "Set it if the result is saved to a file or printed: the audit log then records an export.",
+    about: "Whether the result will be saved to a file or printed, so that the audit log records \
+            an export.",
     schema: || json!({ "type": "boolean", "default": false }),
 };

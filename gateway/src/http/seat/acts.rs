@@ -265,7 +265,8 @@ fn normalise_callback_number(
     numbers: &NumberPlan,
     elsewhere: Option<&str>,
 ) -> Result<String, Problem> {
-    let why = "nobody can be called back at this number: write it in full, as +380441234567";
+    let why = "this number cannot be called back: enter it in international format, such as \
+               +380441234567";
     let refused = || Problem::new(StatusCode::UNPROCESSABLE_ENTITY, "number-not-callable", why);
     numbers.promised(number, elsewhere).ok_or_else(refused)
 }
@@ -273,7 +274,7 @@ fn normalise_callback_number(
 fn parse_medium(text: &str) -> Result<i32, Problem> {
     let mut all = (1..).map_while(|number| stored::Medium::try_from(number).ok());
     let found = all.find(|known| medium(*known) == text);
-    found.map(i32::from).ok_or_else(|| Problem::bad_request(format!("there is no medium {text:?}")))
+    found.map(i32::from).ok_or_else(|| Problem::bad_request(format!("unknown medium {text:?}")))
 }
 
 #[cfg(test)]

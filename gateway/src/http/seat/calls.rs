@@ -33,7 +33,7 @@ pub(super) async fn with_password(
         let ask = ask.clone();
         async move { SignInClient::new(channel).with_password(ask).await }
     });
-    let wrong = "there is nobody with this name and this password";
+    let wrong = "incorrect user name or password";
     sent.await.map_err(|status| refused(&status, "wrong-password", wrong))
 }
 
@@ -46,7 +46,8 @@ pub(super) async fn with_invitation(
         let ask = ask.clone();
         async move { SignInClient::new(channel).with_invitation(ask).await }
     });
-    let wrong = "this invitation was used, has expired or was withdrawn: sign in with your password, or ask for another";
+    let wrong = "this invitation has been used, has expired or was revoked: sign in with your \
+                 password, or request a new invitation";
     sent.await.map_err(|status| refused(&status, "invitation-over", wrong))
 }
 
@@ -61,7 +62,7 @@ where
 {
     let until = Instant::now() + OVERALL_TIMEOUT;
     loop {
-        let (mut is_known, mut last) = (false, Status::unavailable("no node answers"));
+        let (mut is_known, mut last) = (false, Status::unavailable("no node is reachable"));
         for (address, channel) in client.nodes_to_ask() {
             let begun = Instant::now();
             let answer = timeout(NODE_TIMEOUT, ask(channel.clone())).await;
@@ -70,9 +71,9 @@ where
                 Ok(Ok(answer)) => return Ok(answer.into_inner()),
                 Ok(Err(status)) if !is_elsewhere(status.code()) => return Err(status),
                 Ok(Err(status)) => status,
-                Err(_) => Status::deadline_exceeded("it did not decide in time"),
+                Err(_) => Status::deadline_exceeded("the node did not respond in time"),
             };
-            tracing::debug!(address, status = %last, "nobody is signed in here");
+            tracing::debug!(address, status = %last, "sign-in request to node failed");
             is_known |= last.code() != Code::Unimplemented;
         }
         if !is_known {
@@ -80,7 +81,7 @@ where
         }
         sleep(RETRY_DELAY).await;
         if Instant::now() >= until {
-            return Err(Status::unavailable("no node answers"));
+            return Err(Status::unavailable("no node is reachable"));
         }
     }
 }
@@ -113,8 +114,8 @@ fn refused(status: &Status, code: &str, wrong: &str) -> Problem {
         Code::Unavailable => Problem::unavailable(),
         // For example, this gateway's principal lacks its role.
         _ => {
-            tracing::error!(%status, "people cannot sign in at this gateway");
-            let why = "this gateway cannot sign anybody in; its log says why";
+            tracing::error!(%status, "sign-in is unavailable on this gateway");
+            let why = "sign-in is unavailable on this gateway; see its log";
             Problem::new(StatusCode::BAD_GATEWAY, "node-failed", why)
         }
     }
@@ -185,7 +186,7 @@ impl Visit {
     pub(super) async fn agent(&self) -> Result<String, Problem> {
         let api::Person { principal, agent_name, .. } = self.person().await?;
         if agent_name.is_none() {
-            let why = format!("{principal} is no agent");
+            let why = format!("{principal} is not an agent");
             return Err(Problem::new(StatusCode::FORBIDDEN, "not-permitted", why));
         }
         Ok(principal)

@@ -116,7 +116,7 @@ fn card(pages: &Pages, card: &api::Card) -> Value {
         let queue = &card.queue_name;
         tracing::warn!(
             queue,
-            "its `card_url` is not shown: that server would get the sessions of people"
+            "not showing the queue's `card_url`: its server would receive users' session cookies"
         );
     }
     json!({

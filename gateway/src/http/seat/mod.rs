@@ -173,7 +173,7 @@ impl Server {
         guest: &RemotePeer,
         asked: impl Future<Output = Result<api::SignedIn, Problem>>,
     ) -> Result<Response<Body>, Problem> {
-        let why = "many people sign in at this moment: try again";
+        let why = "too many sign-ins are in progress: try again";
         let _turn = turn(&self.sign_ins, limits::SIGN_IN_WAIT, why).await?;
         let mut cookies = HeaderMap::new();
         let person = self.remember(pages, asked.await?, guest, &mut cookies)?;
@@ -196,7 +196,7 @@ impl Server {
     ) -> Result<api::Person, Problem> {
         let api::SignedIn { secret, person } = signed_in;
         let (Some(secret), Some(person)) = (SessionSecret::parse(&secret), person) else {
-            let why = "the answer of a node lacks the session";
+            let why = "the node's response contains no session";
             return Err(Problem::new(StatusCode::BAD_GATEWAY, "node-failed", why));
         };
         cookie::give(pages, &secret, cookies);
@@ -283,8 +283,10 @@ impl Server {
         let agent = visit.agent().await?;
         let permit = self.seats.take(&secret.public()).map_err(|full| {
             let why = match full {
-                Full::PerHolder => "this session has too many event streams: close some pages",
-                Full::All => "this gateway has no more event streams: ask another one",
+                Full::PerHolder => {
+                    "this session has too many event streams: close some browser tabs"
+                }
+                Full::All => "this gateway has reached its event stream limit: use another gateway",
             };
             Problem::too_many(why, limits::READ_WAIT)
         })?;
@@ -313,7 +315,7 @@ impl Server {
         let elsewhere = is_elsewhere.then_some(calls_from.as_str());
         let request = act.into_request(&home, &self.numbers, elsewhere)?;
         let outcome = self.desks.act(key, request, ends).await.ok_or_else(|| {
-            let why = "this gateway has no session of yours: follow /seat/events first";
+            let why = "you have no agent session on this gateway: open /seat/events first";
             Problem::new(StatusCode::CONFLICT, "no-session", why)
         })?;
         outcome?;
@@ -350,7 +352,8 @@ fn signed_out(pages: &Pages) -> Response<Body> {
 
 /// Parses a body that contains a secret, which the error must not quote.
 fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, Problem> {
-    let wrong =
-        |_| Problem::bad_request("this takes a JSON object with texts, as the pages send it");
+    let wrong = |_| {
+        Problem::bad_request("the body must be a JSON object of strings, as sent by the web app")
+    };
     serde_json::from_slice(body).map_err(wrong)
 }

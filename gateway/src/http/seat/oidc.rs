@@ -46,7 +46,7 @@ const SIGN_OUT_URL_TIMEOUT: Duration = Duration::from_secs(5);
 impl Server {
     /// Lists the sign-in methods other than passwords.
     pub(super) async fn list_sign_in_methods(&self) -> Result<Response<Body>, Problem> {
-        let why = "this gateway answers many other reads: ask again in a moment";
+        let why = "this gateway is handling too many reads: retry shortly";
         let _turn = turn(&self.reads, limits::READ_WAIT, why).await?;
         let told = self.nodes.client(Share::Reads).ask(api::GetProviderRequest {}).await?;
         Ok(ok(&json!({ "provider": told.name })))
@@ -110,7 +110,9 @@ impl Server {
             }
             (Some(_), Err(error)) => Err(Status::unavailable(error.to_string())),
             (None, _) => {
-                let why = query.text("error").unwrap_or("another browser has begun, or long ago");
+                let why = query
+                    .text("error")
+                    .unwrap_or("the sign-in has expired or was started in another browser");
                 Err(Status::unauthenticated(why))
             }
         };
@@ -138,7 +140,7 @@ impl Server {
         let refresh_token = refresh_token.ok_or_else(Problem::not_signed_in)?;
         let key = session.public();
         self.usage.count(&key, Share::Writes, guest.network())?;
-        let why = "the provider is asked for many others: ask again in a moment";
+        let why = "too many pending requests to the OpenID provider: retry shortly";
         let _turn = turn(&self.renewals, limits::RENEWAL_WAIT, why).await?;
         let client_secret = pages.client_secret().map_err(|_| Problem::unavailable())?;
         let session = session.reveal().to_owned();
@@ -153,12 +155,12 @@ impl Server {
             }
             Ok(_) => Err(odd()),
             Err(status) if status.code() == Code::Unauthenticated => {
-                tracing::info!(%status, "somebody is signed in no more");
+                tracing::info!(%status, "session renewal rejected; user signed out");
                 self.usage.refuse(&key, guest.network());
                 Err(Problem::not_signed_in())
             }
             Err(status) => {
-                tracing::debug!(%status, "nobody knows whether somebody may stay");
+                tracing::debug!(%status, "session renewal failed: could not verify the user");
                 Err(Problem::unavailable())
             }
         }
@@ -188,12 +190,12 @@ impl Server {
 
     /// Has a node call the provider, once a sign-in permit is free.
     async fn call_provider(&self, wanted: Wanted) -> Result<Said, Status> {
-        let why = "many people sign in at this moment: try again";
+        let why = "too many sign-ins are in progress: try again";
         let turn = turn(&self.sign_ins, limits::SIGN_IN_WAIT, why).await;
         let _turn = turn.map_err(|_| Status::resource_exhausted(why))?;
         let talked = tunnel::talk(&self.work(), &wanted).await;
         if let Err(status) = &talked {
-            tracing::warn!(%status, "no success with the OpenID provider");
+            tracing::warn!(%status, "OpenID provider request failed");
         }
         talked
     }
@@ -209,7 +211,7 @@ impl Server {
         let Admitted { signed_in, refresh_token } = admitted;
         let person = self.remember(pages, signed_in.unwrap_or_default(), guest, cookies)?;
         if !cookie::set_refresh_token(pages, &refresh_token, cookies) {
-            let why = "the refresh token of the OpenID provider is too long for a browser";
+            let why = "the OpenID provider's refresh token is too long to store in a browser";
             tracing::error!(bytes = refresh_token.len(), "{why}");
             return Err(Problem::new(StatusCode::BAD_GATEWAY, "node-failed", why));
         }
@@ -250,7 +252,7 @@ fn go(to: &str) -> Result<Response<Body>, Problem> {
 }
 
 fn odd() -> Problem {
-    let why = "a node gave another answer than this gateway expects: upgrade both";
+    let why = "unexpected response from a node: upgrade both the node and the gateway";
     Problem::new(StatusCode::BAD_GATEWAY, "node-failed", why)
 }
 

@@ -107,18 +107,23 @@ impl RawPagesConfig {
     pub(crate) fn check(self, has_certificate: bool, folder: &Path) -> Result<Pages, String> {
         let parse = |name: &str, text: &str| {
             Origin::parse(text).ok_or_else(|| {
-                format!("`pages.{name}` has addresses like https://kyiv.desk.example, not {text:?}")
+                format!(
+                    "`pages.{name}` must contain URLs such as https://kyiv.desk.example, not \
+                         {text:?}"
+                )
             })
         };
         let address = parse("address", &self.address)?;
         let is_https = address.is_https;
         if !is_https && !address.is_loopback() {
-            return Err("`pages.address` begins with https://: passwords would cross the network for all to read"
-                .to_owned());
+            return Err(
+                "`pages.address` must begin with https://, or passwords would be sent unencrypted"
+                    .to_owned(),
+            );
         }
         if is_https != has_certificate {
             return Err(
-                "`pages.address` begins with https:// if `http.certificate` is set, and only then"
+                "`pages.address` must begin with https:// if and only if `http.certificate` is set"
                     .to_owned(),
             );
         }
@@ -127,7 +132,7 @@ impl RawPagesConfig {
             all.push(parse("others", other)?);
         }
         if all.iter().any(|other| other.is_https != is_https) {
-            return Err("the addresses in `pages` begin alike, all with https://".to_owned());
+            return Err("all addresses in `pages` must use the same scheme, https://".to_owned());
         }
         let domain = common_domain(&all)?;
         let mut gateways: Vec<String> = Vec::new();
@@ -155,9 +160,12 @@ fn common_domain(all: &[Origin]) -> Result<Option<String>, String> {
         common.truncate(same);
     }
     if common.len() < DOMAIN_LABELS_MIN || all.iter().any(Origin::is_ip) {
-        return Err("the names in `pages` end alike, in two parts at least, as kyiv.desk.example and lviv.desk.example: \
-                    otherwise nobody who has signed in at one is known at the other"
-            .to_owned());
+        return Err(
+            "the host names in `pages` must share a parent domain of at least two labels, \
+                    such as kyiv.desk.example and lviv.desk.example; otherwise a sign-in at one \
+                    is not valid at the other"
+                .to_owned(),
+        );
     }
     common.reverse();
     Ok(Some(common.join(".")))
@@ -189,7 +197,7 @@ impl Pages {
         const SECRET_FILE_BYTES_MAX: u64 = 64 << 10;
         let Some(file) = &self.client_secret else { return Ok(None) };
         let text = proto::text_file::read(file, SECRET_FILE_BYTES_MAX).inspect_err(|error| {
-            tracing::error!(file = %file.display(), %error, "nobody signs in by the OpenID provider");
+            tracing::error!(file = %file.display(), %error, "OpenID sign-in is unavailable");
         })?;
         Ok(text.lines().next().map(|secret| secret.trim().to_owned()))
     }
@@ -220,13 +228,14 @@ impl Pages {
             }
         };
         if !is_ours {
-            let why = "only pages at the addresses in `[pages]` of gateway.toml may ask this";
+            let why =
+                "this request is allowed only from the origins listed in `[pages]` in gateway.toml";
             return Err(Problem::new(StatusCode::FORBIDDEN, "foreign-origin", why));
         }
         // HTML forms cannot send this content type.
         let is_json = |kind: &HeaderValue| kind.as_bytes().starts_with(b"application/json");
         if !reads && !headers.get(CONTENT_TYPE).is_some_and(is_json) {
-            let why = "send JSON: `Content-Type: application/json`";
+            let why = "the body must be JSON: `Content-Type: application/json`";
             return Err(Problem::new(StatusCode::UNSUPPORTED_MEDIA_TYPE, "bad-request", why));
         }
         Ok(())

@@ -160,7 +160,7 @@ impl WorkspaceSessions {
         let (reply, outcome) = oneshot::channel();
         desk.send(order(reply)).await.ok()?;
         Some(outcome.await.unwrap_or_else(|_| {
-            Err(ClientError::Unknown { last: "the session has ended meanwhile".to_owned() })
+            Err(ClientError::Unknown { last: "the session has ended".to_owned() })
         }))
     }
 }
@@ -350,7 +350,7 @@ impl WorkspaceSession {
 
     fn ask(&mut self, request: Request, asked: Asked) {
         let Some(tag) = self.desktop.ask(request) else {
-            let last = "too many acts have no outcome yet".to_owned();
+            let last = "too many actions are pending".to_owned();
             // The workspace may have disconnected.
             let _ = asked.reply.send(Err(ClientError::Unavailable { within: PATIENCE, last }));
             return;
@@ -413,12 +413,12 @@ impl WorkspaceSession {
                 return true;
             }
             DesktopNews::Broken { endpoint, why } => {
-                tracing::debug!(agent = self.agent, endpoint, why, "a page's session broke");
+                tracing::debug!(agent = self.agent, endpoint, why, "web app session disconnected");
                 self.on_disconnect();
                 return true;
             }
             DesktopNews::Over { why, by } => {
-                tracing::debug!(agent = self.agent, why = why.as_str_name(), "a session is over");
+                tracing::debug!(agent = self.agent, why = why.as_str_name(), "agent session ended");
                 self.notify_workspaces(What::Over { why: reason(why, self.signs_out), by });
                 return false;
             }

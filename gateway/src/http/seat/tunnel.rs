@@ -41,19 +41,19 @@ enum Heard {
 /// Tries the nodes in turn, but stops once one has contacted the provider, whose codes and tokens
 /// are often single-use.
 pub(super) async fn talk(client: &Client, wanted: &Wanted) -> Result<Said, Status> {
-    let mut last = Status::unavailable("no node answers");
+    let mut last = Status::unavailable("no node is reachable");
     for (address, channel) in client.nodes_to_ask() {
         let mut has_asked = false;
         let call = relay(channel.clone(), wanted.clone(), &mut has_asked);
         let status = match timeout(CALL_TIMEOUT, call).await {
             Ok(Ok(said)) => return Ok(said),
             Ok(Err(status)) => status,
-            Err(_) => Status::deadline_exceeded("there is no answer in time"),
+            Err(_) => Status::deadline_exceeded("the request timed out"),
         };
         if has_asked || !is_elsewhere(status.code()) {
             return Err(status);
         }
-        tracing::debug!(address, %status, "this node does not ask the OpenID provider");
+        tracing::debug!(address, %status, "node did not process the OpenID request");
         last = status;
     }
     Err(last)
@@ -70,7 +70,8 @@ async fn relay(channel: Channel, wanted: Wanted, has_asked: &mut bool) -> Result
         let first = heard.message().await?;
         Ok::<_, Status>((first, heard))
     });
-    let begun = begun.await.unwrap_or_else(|_| Err(Status::unavailable("it does not begin")));
+    let begun =
+        begun.await.unwrap_or_else(|_| Err(Status::unavailable("timed out opening the tunnel")));
     let (first, mut heard) = begun?;
     let mut next = Heard::Node(first.and_then(|first| first.message).map(Box::new));
     let mut provider: Option<TcpStream> = None;
@@ -86,7 +87,7 @@ async fn relay(channel: Channel, wanted: Wanted, has_asked: &mut bool) -> Result
                             Some(stream)
                         }
                         Err(error) => {
-                            tracing::warn!(%host, port, %error, "no connection to the OpenID provider");
+                            tracing::warn!(%host, port, %error, "failed to connect to the OpenID provider");
                             send_to_node(&say, Wanted::Closed(error.to_string())).await;
                             None
                         }
@@ -100,7 +101,7 @@ async fn relay(channel: Channel, wanted: Wanted, has_asked: &mut bool) -> Result
                 }
                 last => return Ok(last),
             },
-            Heard::Node(None) => return Err(Status::internal("the node gave no answer")),
+            Heard::Node(None) => return Err(Status::internal("the node sent no response")),
             Heard::Provider(0) => {
                 provider = None;
                 send_to_node(&say, Wanted::Closed(String::new())).await;

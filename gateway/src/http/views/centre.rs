@@ -28,61 +28,64 @@ pub(in crate::http) struct Queues {
 #[schemars(inline, description = "")]
 pub(in crate::http) struct Agents {
     pub agents: Vec<Agent>,
-    /// On all pages.
+    /// Total count across all pages.
     pub total: u64,
 }
 
-/// All cities.
+/// All sites.
 #[derive(Debug, Serialize, JsonSchema)]
 #[schemars(inline, description = "")]
 pub(in crate::http) struct Sites {
     pub sites: Vec<Site>,
-    /// What is wrong, without what somebody has shelved.
+    /// Active alarms, excluding shelved ones.
     pub alarms: Vec<Alarm>,
-    /// The time zone of the centre's days: Europe/Kyiv. Empty: UTC.
+    /// The centre's time zone, such as Europe/Kyiv; empty for UTC.
     pub time_zone: String,
 }
 
-/// Something that is wrong.
+/// An alarm.
 #[derive(Debug, Serialize, JsonSchema)]
 #[schemars(inline)]
 pub(in crate::http) struct Alarm {
-    /// The same in other languages, by their codes.
+    /// Translations, keyed by language code.
     texts: BTreeMap<String, String>,
-    /// What it means, and what ends it.
+    /// What the alarm means, and when it clears.
     meaning: String,
-    /// The same in other languages, by their codes.
+    /// Translations, keyed by language code.
     meanings: BTreeMap<String, String>,
-    /// The command with which to begin, without `quorumcall`. A part that is missing is an ellipsis.
+    /// Suggested first command, without the `quorumcall` prefix. An ellipsis marks a part to fill
+    /// in.
     command: String,
-    /// The command for a queue of which nobody is on a break. null: the alarm is about something else.
+    /// Suggested command if none of the queue's agents is on a break; null for other kinds of
+    /// alarm.
     command_without_breaks: Option<String>,
     #[serde(flatten)]
     now: live::Alarm,
 }
 
-/// A queue as it is now.
+/// Current state of a queue.
 #[derive(Debug, Serialize, JsonSchema)]
 pub(in crate::http) struct Queue {
     queue: String,
     channels: Vec<Channel>,
-    /// Until when a supervisor or operator has closed it. null: nobody has.
+    /// End of a closure by a supervisor or operator; null if there is none.
     closed_until: Option<Time>,
-    /// What becomes of contacts that come while it is closed: they are turned away, called back, or wait in another queue.
+    /// Handling of contacts that arrive while the queue is closed: rejection, callback or overflow
+    /// to another queue.
     when_closed: WhenClosed,
     with_agents: u32,
     longest_wait_ms: Option<u64>,
     expected_wait_ms: Option<u64>,
-    /// The share of contacts that is to be answered within this time.
+    /// Service-level target: the share of contacts to answer within a threshold.
     target: Option<Target>,
-    /// Answered within the target / offered, in the quarter of an hour that runs and the one before. null: nobody's waiting
-    /// ended.
+    /// Answered within target / offered, over the current and previous 15-minute intervals; null if
+    /// no wait ended in them.
     service_level: Option<f64>,
     #[serde(flatten)]
     now: live::Queue,
 }
 
-/// The `closed` rule of a queue, in the words of `centre.toml`.
+/// A queue's `closed` rule, as written in `centre.toml`.
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 #[schemars(inline)]
@@ -102,22 +105,25 @@ impl From<Option<stored::Overflow>> for WhenClosed {
     }
 }
 
-/// An agent, and what the agent does now.
+/// An agent and the agent's current activity.
 #[derive(Debug, Serialize, JsonSchema)]
 pub(in crate::http) struct Agent {
     agent: String,
-    /// The queues of the agent without a move.
+    /// The agent's usual queues, ignoring any temporary move.
     queues: Vec<String>,
-    /// Other queues for a while. null: none.
+    /// Temporary move to other queues; null if there is none.
     moved: Option<Moved>,
-    /// talking, writing, connecting, ringing, on-hold, wrap-up, ready, not-ready, unreachable or offline.
+    /// Agent state: talking, writing, connecting, ringing, on-hold, wrap-up, ready, not-ready,
+    /// unreachable or offline.
     state: String,
     since: Option<Time>,
-    /// Why the agent is not ready, as the agent or a supervisor said.
+    /// Not-ready reason given by the agent or a supervisor.
     reason: Option<String>,
-    /// rona: a call rang, and the agent did not answer. null: the agent is ready, or not there.
+    /// Source of the not-ready reason (rona: the agent missed a call); null if the agent is ready
+    /// or absent.
     reason_kind: Option<ReasonKind>,
-    /// Who made the agent ready or not ready. null: the agent, or nobody.
+    /// Principal who set the agent to ready or not ready; null if set by the agent or
+    /// automatically.
     set_by: Option<String>,
     contacts: Vec<Work>,
     #[serde(flatten)]
@@ -126,16 +132,16 @@ pub(in crate::http) struct Agent {
     now: live::Agent,
 }
 
-/// What moves are planned from.
+/// Details needed to plan a move.
 #[derive(Debug, Serialize, JsonSchema)]
 struct Details {
-    /// One more with each change of the agent. Not in lists.
+    /// Revision, incremented on each change to the agent. Omitted from lists.
     revision: u64,
-    /// The queues of the agent without a move, with the grade of each. Not in lists.
+    /// The agent's usual queues with their grades, ignoring any temporary move. Omitted from lists.
     usual_queues: BTreeMap<String, Grade>,
 }
 
-/// How early an agent is chosen for a queue: agents with grade 1 come first.
+/// An agent's priority for a queue: agents with grade 1 are chosen first.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize, JsonSchema)]
 #[schemars(inline)]
 pub(in crate::http) struct Grade(#[schemars(range(min = 1, max = 10))] pub u32);
@@ -148,7 +154,7 @@ struct Moved {
     until: Option<Time>,
 }
 
-/// A contact that an agent has.
+/// A contact assigned to an agent.
 #[derive(Debug, Serialize, JsonSchema)]
 #[schemars(inline)]
 struct Work {
@@ -157,18 +163,18 @@ struct Work {
     state: String,
 }
 
-/// Who or what says why an agent is not ready.
+/// Source of an agent's not-ready reason.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[schemars(inline, extend(
     "enum" = ["logged-in", "rona", "said", "supervisor", "phone-off", "other-call", "other"]
 ))]
 pub(in crate::http) struct ReasonKind(&'static str);
 
-/// A city as it is now.
+/// Current state of a site.
 #[derive(Debug, Serialize, JsonSchema)]
 pub(in crate::http) struct Site {
     site: String,
-    /// null: it is not lost.
+    /// Time at which the site was lost; null if it is not lost.
     lost_since: Option<Time>,
     with_agents: u32,
     agents: AgentCounts,

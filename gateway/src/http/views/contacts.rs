@@ -15,7 +15,7 @@ use super::{Attributes, Time, attributes, merged, outcome, time};
 #[schemars(inline, description = "")]
 pub(in crate::http) struct Contacts {
     pub contacts: Vec<Contact>,
-    /// On all pages.
+    /// Total count across all pages.
     pub total: u64,
 }
 
@@ -24,24 +24,24 @@ pub(in crate::http) struct Contacts {
 #[schemars(inline, description = "")]
 pub(in crate::http) struct Offers {
     pub offers: Vec<Offer>,
-    /// On all pages.
+    /// Total count across all pages.
     pub total: u64,
 }
 
-/// All that is left of a contact.
+/// All records of a contact.
 #[derive(Debug, Serialize, JsonSchema)]
 #[schemars(inline, description = "")]
 pub(in crate::http) struct Records {
     pub records: Vec<Record>,
-    /// What became known afterwards.
+    /// Amendments made after the contact closed.
     #[serde(serialize_with = "without_nulls")]
     #[schemars(transform = never_null)]
     pub later: Vec<Later>,
-    /// Whether the node that answered may lack records, or later additions to them.
+    /// Whether the responding node may lack records or their amendments.
     pub incomplete: bool,
 }
 
-/// A contact, live or closed.
+/// A live or closed contact.
 #[derive(Debug, Serialize, JsonSchema)]
 #[serde(untagged)]
 #[schemars(transform = merged)]
@@ -52,7 +52,7 @@ pub(in crate::http) enum Contact {
         #[serde(flatten)]
         record: Record,
     },
-    /// No record of it is written yet.
+    /// A closed contact whose record is not yet written.
     Closed(Closed),
 }
 
@@ -60,19 +60,20 @@ pub(in crate::http) enum Contact {
 #[schemars(inline)]
 pub(in crate::http) struct Live {
     contact: String,
-    /// queued, offered, accepted, connected, held, wrap-up, scheduled, stranded or closed.
+    /// Contact state: queued, offered, accepted, connected, held, wrap-up, scheduled, stranded or
+    /// closed.
     state: String,
     channel: Channel,
-    /// The channel as which it waits, if that is another one: a customer who was called back and is on the line waits as
-    /// `voice`.
+    /// Channel on which the contact waits, if different from its own: a callback whose customer is
+    /// on the line waits as `voice`.
     waits_as: Option<String>,
-    /// The front end or program that put it in.
+    /// Ingress or client that enqueued the contact.
     put_in_by: String,
     arrived_at: Option<Time>,
-    /// The agent who has it.
+    /// Agent assigned to the contact.
     agent: Option<String>,
-    /// What your program wants to see beside the contact. In lists, there are only `name`, `callback`, and `from`, or `to` if
-    /// an agent called the customer.
+    /// Custom data attached to the contact. Lists include only `name`, `callback` and `from` (or
+    /// `to` for an outbound call).
     attributes: Attributes,
     #[serde(flatten)]
     details: Option<Details>,
@@ -80,12 +81,12 @@ pub(in crate::http) struct Live {
     now: client::live::Contact,
 }
 
-/// Lists are without these.
+/// Details omitted from lists.
 #[derive(Debug, Serialize, JsonSchema)]
 struct Details {
-    /// Contacts of the queue in earlier places. Not in lists.
+    /// Number of contacts ahead in the queue. Omitted from lists.
     ahead: Option<u32>,
-    /// What agents have written. Events and lists are without it.
+    /// Agents' notes. Omitted from events and lists.
     notes: Option<String>,
 }
 
@@ -102,30 +103,30 @@ pub(in crate::http) struct Closed {
     agent: Option<String>,
 }
 
-/// A contact that an agent is offered.
+/// An offer of a contact to an agent.
 #[derive(Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub(in crate::http) struct Offer {
     contact: String,
     queue: String,
     channel: Channel,
     agent: String,
-    /// The city in which the agent works.
+    /// Site at which the agent works.
     site: String,
     offered_at: Option<Time>,
 }
 
-/// What is left of a closed contact.
+/// The record of a closed contact.
 #[derive(Debug, Serialize, JsonSchema)]
 pub(in crate::http) struct Record {
     contact: String,
-    /// The queue it was in last.
+    /// The contact's last queue.
     queue: String,
     channel: Channel,
     priority: u32,
     site: String,
     put_in_by: String,
     agent: Option<String>,
-    /// handled, abandoned, waited-too-long, turned-away-closed, …
+    /// Outcome: handled, abandoned, waited-too-long, turned-away-closed, …
     outcome: String,
     arrived_at: Option<Time>,
     answered_at: Option<Time>,
@@ -133,7 +134,7 @@ pub(in crate::http) struct Record {
     talk_ms: u64,
     hold_ms: u64,
     wrap_up_ms: u64,
-    /// How often an agent passed it on.
+    /// Number of transfers by agents.
     transfers: u32,
     disposition: Option<String>,
     resolved: Option<bool>,
@@ -143,24 +144,25 @@ pub(in crate::http) struct Record {
     written: Option<Written>,
 }
 
-/// Programs keep events elsewhere, where nobody erases what people have written: so these are without it.
+/// Fields omitted from events, because erasure cannot reach the copies that clients store.
 #[derive(Debug, Serialize, JsonSchema)]
 struct Written {
-    /// What agents have written. Events are without it.
+    /// Agents' notes. Omitted from events.
     notes: Option<String>,
-    /// What happened to the contact, in its order. Empty if it waited in one queue until it was closed. Events are without it.
+    /// The contact's history in chronological order. Empty if it only waited in one queue until it
+    /// closed. Omitted from events.
     #[serde(serialize_with = "without_nulls")]
     #[schemars(transform = never_null)]
     way: Vec<Moment>,
 }
 
-/// What became known after a contact was closed.
+/// Information added after a contact closed.
 #[derive(Debug, Serialize, JsonSchema)]
 #[schemars(inline)]
 pub(in crate::http) struct Later {
     #[serde(flatten)]
     known: Amendment,
-    /// What reports call `passed_out`.
+    /// External transfer destination (`passed_out` in reports).
     passed_out_to: Option<String>,
 }
 

@@ -219,7 +219,7 @@ impl Delivery {
         let failure = answer.err().map(|refusal| match refusal {
             Refusal::Gone => {
                 self.progress.gone = true;
-                "the receiver wants nothing any more: it answers 410".to_owned()
+                "the receiver unsubscribed with status 410".to_owned()
             }
             Refusal::Failed(why) => label(&why),
         });
@@ -269,10 +269,10 @@ async fn is_recorded(nodes: &Nodes, contact: &str, seq: u64) -> Result<bool, Str
     match client.ask(ask).await {
         Ok(found) if found.records.iter().any(|record| record.seq == seq) => Ok(true),
         Ok(found) if found.incomplete => {
-            Err("records are missing, so nobody knows whether a customer was erased".to_owned())
+            Err("cannot check whether the customer was erased: records are missing".to_owned())
         }
         Ok(_) | Err(ClientError::NotFound { .. }) => Ok(false),
-        Err(error) => Err(format!("no node says whether a customer was erased: {error}")),
+        Err(error) => Err(format!("cannot check whether the customer was erased: {error}")),
     }
 }
 

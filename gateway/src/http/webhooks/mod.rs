@@ -96,11 +96,11 @@ pub(super) async fn send(nodes: Arc<Nodes>) {
                 LOOK_EVERY
             }
             Err(ClientError::NotPermitted { message }) => {
-                tracing::debug!(message, "this gateway sends no webhooks");
+                tracing::debug!(message, "webhook delivery is unavailable on this gateway");
                 LOOK_AGAIN
             }
             Err(error) => {
-                tracing::debug!(%error, "the webhooks are not known");
+                tracing::debug!(%error, "failed to list webhooks");
                 LOOK_EVERY
             }
         };
@@ -145,21 +145,21 @@ impl Sender {
     async fn hold(&self, id: &str) {
         let begun = Instant::now();
         if let Err(error) = self.report(id, None).await {
-            return tracing::debug!(id, %error, "another gateway sends this webhook");
+            return tracing::debug!(id, %error, "webhook is delivered by another gateway");
         }
         // The previous holder may have made progress since the last poll.
         let found = match self.nodes.client(Share::Reads).webhooks(true).await {
             Ok(found) => found,
-            Err(error) => return tracing::debug!(id, %error, "the webhook is not known"),
+            Err(error) => return tracing::debug!(id, %error, "failed to look up webhook"),
         };
         let is_it = |webhook: &stored::Webhook| webhook.config.as_ref().is_some_and(|c| c.id == id);
         let Some(webhook) = found.webhooks.into_iter().find(is_it) else { return };
-        tracing::info!(id, "this gateway sends a webhook");
+        tracing::info!(id, "webhook delivery started");
         let (told, progress) = watch::channel(webhook.progress.clone().unwrap_or_default());
         tokio::select! {
             () = self.deliver(webhook, told) => {}
             why = self.renew(id, begun, progress) => {
-                tracing::info!(id, why, "this gateway does not send a webhook any more");
+                tracing::info!(id, why, "webhook delivery stopped");
             }
         }
     }
@@ -208,13 +208,15 @@ impl Sender {
             let is_gone = now.gone;
             let begun = Instant::now();
             match timeout_at(renewed + reserved_for, self.report(id, Some(now))).await {
-                Ok(Ok(_)) if is_gone => return "its receiver wants nothing any more".to_owned(),
+                Ok(Ok(_)) if is_gone => return "the receiver unsubscribed".to_owned(),
                 Ok(Ok(_)) => renewed = begun,
                 Ok(Err(
                     error @ (ClientError::Refused { .. } | ClientError::NotPermitted { .. }),
                 )) => return error.to_string(),
-                Ok(Err(error)) => tracing::debug!(id, %error, "the cluster was not told"),
-                Err(_) => return "no node answers".to_owned(),
+                Ok(Err(error)) => {
+                    tracing::debug!(id, %error, "failed to report webhook progress to the cluster")
+                }
+                Err(_) => return "no node is reachable".to_owned(),
             }
         }
     }

@@ -71,7 +71,7 @@ impl Reader {
                 }
                 Ok(Begun::Gone(first)) => (after, is_torn) = (first, true),
                 Ok(Begun::Later) => {}
-                Err(error) => tracing::warn!(%error, "events for a webhook cannot be read"),
+                Err(error) => tracing::warn!(%error, "failed to read events for webhook"),
             }
             sleep(RETRY_DELAY).await;
         }
@@ -91,7 +91,7 @@ impl Reader {
             let letters = match self.letters(&happened, last, token).await {
                 Ok(letters) => letters,
                 Err(error) => {
-                    tracing::debug!(%error, "the queue of a contact is not known");
+                    tracing::debug!(%error, "failed to look up the contact's queue");
                     return Some(last);
                 }
             };

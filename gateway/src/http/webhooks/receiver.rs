@@ -41,12 +41,12 @@ impl Receiver {
     /// Fails if the webhook has no configuration or an invalid secret.
     pub fn new(webhook: &stored::Webhook, outbound: Arc<Outbound>) -> Result<Self, String> {
         let stored::WebhookConfig { url, addresses, .. } =
-            webhook.config.as_ref().ok_or("it has no configuration")?;
+            webhook.config.as_ref().ok_or("the webhook has no configuration")?;
         let private = addresses.iter().filter_map(|address| address.parse().ok());
         Ok(Self {
             outbound,
             url: url.clone(),
-            secret: Secret::new(&webhook.secret).ok_or("its secret cannot be used")?,
+            secret: Secret::new(&webhook.secret).ok_or("the webhook's secret is invalid")?,
             private: private.collect(),
         })
     }
@@ -66,7 +66,7 @@ impl Receiver {
         match answer.await.map_err(|error| Refusal::Failed(error.to_string()))?.status {
             status if status.is_success() => Ok(()),
             StatusCode::GONE => Err(Refusal::Gone),
-            status => Err(Refusal::Failed(format!("the receiver answers {status}"))),
+            status => Err(Refusal::Failed(format!("the receiver responded with status {status}"))),
         }
     }
 }

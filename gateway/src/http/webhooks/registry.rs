@@ -17,36 +17,37 @@ use crate::http::problem::Problem;
 use crate::http::views::{self, Time, time};
 use crate::http::visit::Visit;
 
-/// A webhook as somebody wants it.
+/// The desired configuration of a webhook.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(in crate::http) struct NewWebhook {
-    /// Where events are sent. `http` is only for addresses that are named in `addresses`.
+    /// Delivery URL. Plain `http` is allowed only for addresses listed in `addresses`.
     url: String,
-    /// Only these: `contact`, `agent`, or types such as `contact.closed`. None: all.
+    /// Events to deliver: `contact`, `agent`, or types such as `contact.closed`. Empty means all.
     #[serde(default)]
     events: Vec<String>,
-    /// Of contacts only those that are in one of these queues, or were. None: all.
+    /// Limits contact events to contacts that are or were in one of these queues. Empty means all.
     #[serde(default)]
     queues: Vec<String>,
-    /// Addresses in private networks to which events may be sent. No other ones are used there.
+    /// Private network addresses to which events may be delivered. All other private addresses are
+    /// blocked.
     #[serde(default)]
     addresses: Vec<String>,
-    /// Makes a new secret for a webhook that has one.
+    /// Rotate the secret of an existing webhook.
     #[serde(default)]
     new_secret: bool,
-    /// Why, for the audit trail.
+    /// Reason for the audit log.
     reason: Option<String>,
 }
 
-/// A webhook that was registered or changed.
+/// A created or updated webhook.
 #[derive(Debug, Serialize, JsonSchema)]
 pub(in crate::http) struct Registered {
     webhook: String,
-    /// One more with each change.
+    /// Revision number, incremented on every change.
     revision: Option<u64>,
-    /// By which its events are signed, as in Standard Webhooks. It is not shown again, also not to a repeat. null: it keeps the
-    /// one it has.
+    /// Signing secret, as in Standard Webhooks. It is shown only once, not even on a retry; null if
+    /// the secret is unchanged.
     secret: Option<String>,
 }
 
@@ -57,29 +58,31 @@ pub(in crate::http) struct Webhooks {
     webhooks: Vec<Webhook>,
 }
 
-/// A webhook, and how far its events have come.
+/// A webhook and its delivery status.
 #[derive(Debug, Serialize, JsonSchema)]
 pub(in crate::http) struct Webhook {
     webhook: String,
-    /// Where events are sent. `http` is only for addresses that are named in `addresses`.
+    /// Delivery URL. Plain `http` is allowed only for addresses listed in `addresses`.
     url: String,
-    /// Only these: `contact`, `agent`, or types such as `contact.closed`. None: all.
+    /// Events to deliver: `contact`, `agent`, or types such as `contact.closed`. Empty means all.
     events: Vec<String>,
-    /// Of contacts only those that are in one of these queues, or were. None: all.
+    /// Limits contact events to contacts that are or were in one of these queues. Empty means all.
     queues: Vec<String>,
-    /// Addresses in private networks to which events may be sent. No other ones are used there.
+    /// Private network addresses to which events may be delivered. All other private addresses are
+    /// blocked.
     addresses: Vec<String>,
-    /// The gateway that sends its events. null: none does.
+    /// Gateway that delivers the events; null if there is none.
     sent_by: Option<String>,
-    /// The place up to which it has all its events. `/v1/events` goes on from there with it as `Last-Event-ID`.
+    /// Position up to which all events have been delivered. Pass it to `/v1/events` as
+    /// `Last-Event-ID` to continue from there.
     cursor: String,
-    /// The time of that place.
+    /// Time of the event at `cursor`.
     delivered_until: Option<Time>,
-    /// Whether it was sent a test event since it was changed.
+    /// Whether a test event has been sent since the last change.
     tested: bool,
-    /// Why it did not take that. null: it did.
+    /// Why delivery of the test event failed; null if it succeeded.
     test_failure: Option<String>,
-    /// The time of events that it did not take in time. null: none lately.
+    /// Period whose events could not be delivered in time; null if there was none recently.
     missed: Option<Missed>,
     #[serde(flatten)]
     now: client::live::Webhook,
@@ -92,7 +95,9 @@ impl NewWebhook {
         for event in &mut new.events {
             let name = event_name(event).ok_or_else(|| {
                 let types = EVENTS.join(", ");
-                let why = format!("{event:?} is not contact, agent or one of the types: {types}");
+                let why = format!(
+                    "{event:?} must be contact, agent or one of these event types: {types}"
+                );
                 Problem::bad_request(why)
             })?;
             *event = name.to_owned();
@@ -117,7 +122,7 @@ impl Visit {
         }
         let webhook = find(&answer, id);
         let webhook =
-            webhook.ok_or_else(|| Problem::not_found(format!("there is no webhook {id:?}")))?;
+            webhook.ok_or_else(|| Problem::not_found(format!("webhook {id:?} not found")))?;
         let freshness = answer.freshness.as_ref();
         let now_ms = freshness.map_or(0, |freshness| freshness.now_ms);
         Ok(ok(&views::as_of(webhook_view(webhook, now_ms), freshness)))

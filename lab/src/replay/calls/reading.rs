@@ -215,7 +215,7 @@ impl Found {
         debug_assert_eq!(
             log.calls.len() as u64 + log.skipped.values().sum::<u64>(),
             log.data_lines,
-            "every line is a call or counted"
+            "every data line is either parsed or counted as skipped"
         );
         Ok(log)
     }

@@ -293,7 +293,7 @@ impl Connections {
 
     async fn next_events(&mut self) -> Result<Vec<proto::stored::v1::Event>, WatchError> {
         let elsewhere = |error: ClientError| WatchError::Elsewhere(error.to_string());
-        let late = |_| WatchError::Elsewhere("nothing is told".to_owned());
+        let late = |_| WatchError::Elsewhere("timed out waiting for events".to_owned());
         let watch = match &mut self.watch {
             Some(watch) => watch,
             closed => {
@@ -352,19 +352,19 @@ fn fate(answer: api::Answer) -> Result<Fate, ClientError> {
             let reply = reply_from_stored(done.reply.unwrap_or_default());
             let reply = reply.map_err(|why| ClientError::Failed {
                 code: tonic::Code::Internal,
-                message: format!("carried out, with a reply that {why}"),
+                message: format!("the command was applied, but its reply is unreadable: {why}"),
             })?;
             Ok(Fate::Committed { index: done.index, reply })
         }
         Some(Answer::Refused(refused)) => Ok(Fate::Refused(refused)),
         Some(Answer::Unavailable(unavailable)) => Err(unknown(unavailable.message)),
         Some(Answer::Unknown(unavailable)) => Err(unknown(unavailable.message)),
-        None => Err(unknown("an answer that this program does not know".to_owned())),
+        None => Err(unknown("unrecognised response".to_owned())),
     }
 }
 
 fn late() -> ClientError {
-    ClientError::Unknown { last: "no answer in time".to_owned() }
+    ClientError::Unknown { last: "no response before the timeout".to_owned() }
 }
 
 fn nobody(principal: &PrincipalId) -> Failure {

@@ -1,6 +1,6 @@
 //! Benchmark of a dashboard response. Run it on an otherwise idle machine.
 
-#![allow(clippy::disallowed_methods, reason = "it takes the time of this machine")]
+#![allow(clippy::disallowed_methods, reason = "the benchmark measures wall-clock time")]
 
 use std::time::Instant;
 
@@ -93,7 +93,7 @@ fn the_cost_of_an_answer() {
     for (what, rows_wanted) in [
         ("no rows", None),
         ("agents by name", agents(api::AgentOrder::Name)),
-        ("agents by what they do", agents(api::AgentOrder::Presence)),
+        ("agents by presence", agents(api::AgentOrder::Presence)),
         ("contacts", Some(Rows::Contacts(contacts))),
     ] {
         let window = Window::parse(api::FollowRequest { rows: rows_wanted, ..Default::default() });

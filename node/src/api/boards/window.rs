@@ -190,7 +190,7 @@ fn has_words(board: &Board, contact: &Contact, why: &Exclusions, words: &TextFil
 /// Parses a sort order from its protobuf value.
 fn parse_order<O: TryFrom<i32>>(order: i32) -> Result<O, Status> {
     O::try_from(order).map_err(|_| {
-        Status::invalid_argument(format!("order {order} of rows is unknown to this version"))
+        Status::invalid_argument(format!("sort order {order} is not supported by this version"))
     })
 }
 

@@ -186,7 +186,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
 
     async fn turn(turns: &Arc<Semaphore>) -> Result<OwnedSemaphorePermit, Status> {
         let turn = RT::timeout(PERMIT_TIMEOUT, turns.clone().acquire_owned()).await;
-        let busy = || Status::unavailable("this node has too much to look up; try again");
+        let busy = || Status::unavailable("this node is busy with other queries; try again");
         // The semaphore is never closed.
         turn.map_err(|_| busy())?.map_err(|_| busy())
     }
@@ -430,14 +430,16 @@ pub(super) fn page_rows(asked: u32) -> Result<usize, Status> {
     match asked {
         0 => Ok(PAGE_ROWS as usize),
         1..=PAGE_ROWS_MAX => Ok(asked as usize),
-        _ => Err(Status::invalid_argument(format!("a page has at most {PAGE_ROWS_MAX} rows"))),
+        _ => Err(Status::invalid_argument(format!(
+            "the page size must be at most {PAGE_ROWS_MAX} rows"
+        ))),
     }
 }
 
 /// Validates a search text and [folds](language::fold) it for comparison.
 pub(super) fn parse_search_text(text: &str) -> Result<String, Status> {
     if text.len() > LABEL_BYTES_MAX {
-        let words = format!("a text that is looked for has at most {LABEL_BYTES_MAX} bytes");
+        let words = format!("the search text must be at most {LABEL_BYTES_MAX} bytes long");
         return Err(Status::invalid_argument(words));
     }
     Ok(language::fold(text))
@@ -448,7 +450,7 @@ fn one_of(word: Option<&str>, what: &str, words: &[&'static str]) -> Result<(), 
     match word {
         Some(word) if !words.contains(&word) => {
             let words = words.join(", ");
-            Err(Status::invalid_argument(format!("a {what} is one of: {words}")))
+            Err(Status::invalid_argument(format!("{what} must be one of: {words}")))
         }
         _ => Ok(()),
     }

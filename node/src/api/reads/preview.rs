@@ -61,7 +61,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
     ) -> Result<api::PreviewResponse, Status> {
         let Caller { principal, proof, .. } = caller;
         if proof.is_program() {
-            let words = "keys of programs steer nothing, so there is nothing to preview";
+            let words = "API keys cannot run management commands, so they cannot request a preview";
             return Err(Status::permission_denied(words));
         }
         let linearizable = request.linearizable;
@@ -121,7 +121,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         let preview = copy.preview(LogTime(freshness.now_ms), in_time);
         if preview.answers.len() < commands {
             let words = format!(
-                "a preview may take {} s: ask for fewer commands",
+                "the preview exceeded its time limit of {} s: send fewer commands",
                 PREVIEW_TIME_BUDGET.as_secs()
             );
             return Err(Status::out_of_range(words));
@@ -149,12 +149,12 @@ impl PreviewPlan {
     fn of(principal: &PrincipalId, request: api::PreviewRequest) -> Result<Self, Status> {
         let api::PreviewRequest { linearizable: _, commands, reason, after_ms } = request;
         if !(1..=COMMANDS_PER_ENTRY_MAX).contains(&commands.len()) {
-            let words = format!("a preview is of 1 to {COMMANDS_PER_ENTRY_MAX} commands");
+            let words = format!("a preview must have 1 to {COMMANDS_PER_ENTRY_MAX} commands");
             return Err(Status::invalid_argument(words));
         }
         let after = Millis(after_ms);
         if after > SIMULATED_TIME_MAX {
-            let words = format!("a preview goes on for {} ms at most", SIMULATED_TIME_MAX.0);
+            let words = format!("a preview can simulate at most {} ms", SIMULATED_TIME_MAX.0);
             return Err(Status::invalid_argument(words));
         }
         let reason = parse(reason, Label::new)?;

@@ -30,7 +30,7 @@ enum DrillDownFigure {
 impl DrillDownFigure {
     fn parse(counted_as: i32, repeat_days: Option<u32>) -> Result<Self, Status> {
         use api::CountedAs as As;
-        let unknown = || Status::invalid_argument("no report has the number in `counted_as`");
+        let unknown = || Status::invalid_argument("`counted_as` does not name a report counter");
         let repeats = |kind| {
             let within = repeats_within(repeat_days.unwrap_or(0))?;
             Ok(Self::Repeats(kind, within))
@@ -143,7 +143,8 @@ impl Search {
     pub fn parse(request: &api::ListRecordsRequest) -> Result<Self, Status> {
         let customer = request.customer.as_deref().map(|name| canonical(name).into_owned());
         if customer.as_ref().is_some_and(|customer| customer.len() > CUSTOMER_BYTES_MAX) {
-            let why = format!("a customer's number or id has at most {CUSTOMER_BYTES_MAX} bytes");
+            let why =
+                format!("a customer number or id must be at most {CUSTOMER_BYTES_MAX} bytes long");
             return Err(Status::invalid_argument(why));
         }
         let queue = parse(request.queue.clone(), QueueId::new)?;
@@ -155,7 +156,7 @@ impl Search {
         let counted = request.counted_as.map(|it| DrillDownFigure::parse(it, request.repeat_days));
         let counted = counted.transpose()?;
         if request.repeat_days.is_some() && !matches!(counted, Some(DrillDownFigure::Repeats(..))) {
-            let why = "no other numbers depend on the days within which customers come again";
+            let why = "the repeat contact window applies only to repeat contact counters";
             return Err(Status::invalid_argument(why));
         }
         let mut time = LogTime(request.from_ms)..LogTime(request.to_ms.unwrap_or(u64::MAX));
@@ -192,7 +193,7 @@ impl Search {
             _ => None,
         };
         if repeats.is_some() && (agent.is_some() || site.is_some()) {
-            return Err(Status::invalid_argument("customers come again to queues"));
+            return Err(Status::invalid_argument("repeat contacts are reported for queues only"));
         }
         let (queue, agent, site, number) = match counted {
             Some(DrillDownFigure::In(counter)) => {

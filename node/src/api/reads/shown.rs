@@ -19,7 +19,8 @@ impl TextFilter {
             |word: &Word| word.text.len() <= LABEL_BYTES_MAX && word.means.len() <= WORDS_MAX;
         if words.len() > WORDS_MAX || !words.iter().all(fits) {
             let why = format!(
-                "a filter has at most {WORDS_MAX} words of {LABEL_BYTES_MAX} bytes, with as many meanings each"
+                "a filter can have at most {WORDS_MAX} words of up to {LABEL_BYTES_MAX} bytes; \
+                 the same count limit applies to each word's alternatives"
             );
             return Err(Status::invalid_argument(why));
         }

@@ -71,8 +71,8 @@ pub(in crate::api) async fn audit_customer_read<RT: AsyncRuntime>(
 
 /// The error for a read whose audit entry cannot be stored.
 pub(super) fn not_recorded(error: StorageError) -> Status {
-    tracing::error!(%error, "nobody reads what is recorded of customers here: it would leave no trace");
-    not_done("this node cannot note who reads what; ask another")
+    tracing::error!(%error, "customer data read denied: audit write failed");
+    not_done("this node cannot record reads in the audit log; try another node")
 }
 
 /// Submits pending read audit entries to the log, starting with those left from before a restart.
@@ -91,7 +91,7 @@ pub async fn submit_read_audits<RT: AsyncRuntime>(node: Node<RT>) {
                 continue;
             }
             Ok(Err(error)) => {
-                tracing::warn!(%error, "who reads what cannot be read from the disk now");
+                tracing::warn!(%error, "failed to load pending read audit entries from disk");
                 RT::sleep(RETRY_DELAY).await;
                 continue;
             }
@@ -121,7 +121,7 @@ pub async fn submit_read_audits<RT: AsyncRuntime>(node: Node<RT>) {
         let traces = node.traces().clone();
         let removed = RT::spawn_blocking(move || traces.remove(&path)).await;
         if let Ok(Err(error)) = removed {
-            tracing::warn!(%error, "the audit trail has who has read something, and its file stays");
+            tracing::warn!(%error, "failed to delete a read audit file after committing it to the audit log");
             is_unsure = true;
             RT::sleep(RETRY_DELAY).await;
         }
@@ -142,7 +142,7 @@ async fn is_in_audit_log<RT: AsyncRuntime>(
     });
     let is_there = found.await.is_ok_and(|found| {
         found.unwrap_or_else(|error| {
-            tracing::warn!(%error, "who has read something may be in the audit trail twice");
+            tracing::warn!(%error, "a read may be recorded twice in the audit log");
             false
         })
     });

@@ -32,7 +32,7 @@ impl Remembered {
     pub fn parse(request: &api::ListRecordsRequest) -> Result<Option<Self>, Status> {
         let text = request.text.as_deref().unwrap_or_default();
         if text.len() > TEXT_BYTES_MAX {
-            let why = format!("the words to look for have at most {TEXT_BYTES_MAX} bytes");
+            let why = format!("the search text must be at most {TEXT_BYTES_MAX} bytes long");
             return Err(Status::invalid_argument(why));
         }
         let mut words: Vec<String> =

@@ -54,7 +54,8 @@ impl<RT: AsyncRuntime> SeatService<RT> {
                     passed_on.any(|passed_on| passed_on.contact == id && passed_on.token == token)
                 };
                 let slot = centre.contact_slot(&id).filter(|_| has || wraps_up());
-                let not_theirs = || Status::not_found(format!("{agent} does not have {id}"));
+                let not_theirs =
+                    || Status::not_found(format!("contact {id} is not assigned to {agent}"));
                 let slot = slot.ok_or_else(not_theirs)?;
                 // A consulted colleague sees the consulting agent's customer.
                 let asks_for = contact.and_then(|contact| contact.consult_of());
@@ -192,7 +193,7 @@ fn past(
     let found = match page(records, &recent, wanted, pick) {
         Ok((found, _)) => found,
         Err(error) => {
-            tracing::warn!(%error, "a card lacks earlier contacts");
+            tracing::warn!(%error, "failed to load earlier contacts for the screen pop");
             return Earlier::default();
         }
     };
@@ -236,7 +237,7 @@ fn past_contact(records: &RecordStore, state: &State, record: &ContactRecord) ->
     let recent = state.recent_of_contact(&record.contact);
     match records.contact(&record.contact) {
         Ok(on_disk) => on_disk.iter().for_each(&mut add),
-        Err(error) => tracing::warn!(%error, "a card lacks what was noted late"),
+        Err(error) => tracing::warn!(%error, "failed to load amendments for the screen pop"),
     }
     recent.iter().for_each(add);
     notes.as_str().clone_into(&mut past.notes);

@@ -57,7 +57,7 @@ impl<RT: AsyncRuntime> SeatService<RT> {
         let (found, incomplete) = found.map_err(|error| unreadable(&error))?;
         let contact = request.contact;
         found.ok_or_else(|| {
-            let nothing = format!("{contact} did not go back to its queue without its agent");
+            let nothing = format!("{contact} was not requeued after losing its agent");
             not_found(self.reads.node(), &nothing, incomplete)
         })
     }

@@ -39,7 +39,7 @@ impl<RT: AsyncRuntime> SignInRecorder<RT> {
     pub async fn catch_up(&self) -> Result<(), Status> {
         match RT::timeout(QUORUM_TIMEOUT, self.node.catch_up()).await {
             Ok(Ok(_)) => Ok(()),
-            _ => Err(not_done("no majority says now who may sign in; try again")),
+            _ => Err(not_done("cannot verify the sign-in: no quorum; try again")),
         }
     }
 

@@ -75,7 +75,7 @@ impl<RT: AsyncRuntime> SignInService<RT> {
     async fn turn(&self) -> Result<OwnedSemaphorePermit, Status> {
         match RT::timeout(HASH_PERMIT_TIMEOUT, self.turns.clone().acquire_owned()).await {
             Ok(Ok(turn)) => Ok(turn),
-            _ => Err(not_done("too many people sign in at this node just now; try again")),
+            _ => Err(not_done("this node is handling too many sign-ins; try again")),
         }
     }
 
@@ -116,7 +116,7 @@ impl<RT: AsyncRuntime> SignInService<RT> {
         };
         let is_right = Self::hash(turn, is_right).await?;
         if let Some(principal) = tried.name.as_ref().filter(|_| is_known && !is_right) {
-            let why = "somebody could not sign in: a wrong password";
+            let why = "sign-in failed: incorrect password";
             tracing::warn!(%principal, address = %tried.address, "{why}");
         }
         Ok(is_right)
@@ -183,7 +183,7 @@ impl<RT: AsyncRuntime> SignIn for SignInService<RT> {
         let is_right = self.is_right(&tried, password).await?;
         match tried.name.filter(|_| is_right) {
             Some(principal) => self.sign_in(principal, tried.address).await,
-            None => Err(Status::unauthenticated("the name or the password is wrong")),
+            None => Err(Status::unauthenticated("incorrect user name or password")),
         }
     }
 
@@ -197,7 +197,7 @@ impl<RT: AsyncRuntime> SignIn for SignInService<RT> {
         let key = PublicKey::of_invitation(sha256(&[invitation.as_bytes()]));
         self.entrance.catch_up().await?;
         let not_good =
-            || Status::unauthenticated("this invitation was used, has expired or was withdrawn");
+            || Status::unauthenticated("this invitation has been used, has expired or was revoked");
         let Some((invited, Invitation { principal, used, .. })) = self.invitation(&key) else {
             // Count the attempt, since the invitation may be a guess.
             self.count(&tried)?;
@@ -255,7 +255,7 @@ impl<RT: AsyncRuntime> SignIn for SignInService<RT> {
         let centre = view.centre();
         let now = self.entrance.sessions.now(centre);
         let until = centre.owner_of(&session, now).and_then(|(_, until)| until);
-        let until = until.ok_or_else(|| Status::unauthenticated("this session is over"))?;
+        let until = until.ok_or_else(|| Status::unauthenticated("this session has ended"))?;
         // IdP assertions are renewed, so report the session's expiry rather than the assertion's.
         let known = centre.sign_in_session(&session).filter(|known| known.vouched);
         let until = known.map_or(until, |known| known.expires);
@@ -283,19 +283,19 @@ fn session_of<T>(request: &Request<T>) -> Result<(PrincipalId, PublicKey), Statu
         Caller { principal, proof: Proof::Key(key), .. } if key.is_session() => {
             Ok((principal, key))
         }
-        _ => Err(Status::unauthenticated("this call carries no session")),
+        _ => Err(Status::unauthenticated("the request has no session")),
     }
 }
 
 fn read_address(address: &str) -> Result<IpAddr, Status> {
-    let no_address = |_| Status::invalid_argument(format!("{address:?} is no IP address"));
+    let no_address = |_| Status::invalid_argument(format!("{address:?} is not a valid IP address"));
     address.parse().map_err(no_address)
 }
 
 /// Builds the rate-limit error, with `wait` as the retry delay.
 fn too_many(wait: Duration) -> Status {
     let seconds = wait.as_millis().div_ceil(1_000);
-    let words = format!("there were too many wrong passwords: try again in {seconds} s");
+    let words = format!("too many failed sign-in attempts: try again in {seconds} s");
     let mut status = Status::resource_exhausted(words);
     if let Ok(seconds) = MetadataValue::try_from(seconds.to_string()) {
         status.metadata_mut().insert(proto::RETRY_AFTER, seconds);

@@ -24,11 +24,12 @@ pub(super) fn check(password: &str, person: &api::Person) -> Result<(), String> 
     let different: BTreeSet<_> = rest.chars().collect();
     if rest.chars().count() < CHARACTERS_MIN || different.len() < DIFFERENT_MIN {
         return Err(format!(
-            "a password has at least {CHARACTERS_MIN} characters besides your name, {DIFFERENT_MIN} of them different"
+            "the password must have at least {CHARACTERS_MIN} characters, not counting your \
+             name, and at least {DIFFERENT_MIN} of them must be different"
         ));
     }
     if password.len() > BYTES_MAX {
-        return Err(format!("a password has at most {BYTES_MAX} bytes"));
+        return Err(format!("the password must be at most {BYTES_MAX} bytes long"));
     }
     Ok(())
 }

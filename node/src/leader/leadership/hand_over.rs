@@ -29,7 +29,7 @@ pub async fn hand_over<RT: AsyncRuntime>(raft: &Raft<RT>, to: NodeId, patience: 
     if RT::timeout(patience, handed_over).await.is_ok() {
         return true;
     }
-    tracing::warn!(to, "the lead could not be handed over in time");
+    tracing::warn!(to, "leadership transfer timed out");
     false
 }
 

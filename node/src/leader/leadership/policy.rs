@@ -74,13 +74,13 @@ pub enum LeadershipObstacle {
 impl LeadershipObstacle {
     fn words(&self, node: NodeId) -> String {
         match self {
-            Self::NotVoter => format!("node {node} has no vote"),
-            Self::Silent => format!("node {node} does not answer"),
-            Self::Clock => format!("the clock of node {node} is wrong, or not known"),
-            Self::Behind(entries) => format!("node {node} is {entries} entries behind"),
-            Self::Site(site, state) => format!("node {node} is at {site}, which is {state}"),
+            Self::NotVoter => format!("node {node} is not a voter"),
+            Self::Silent => format!("node {node} is not responding"),
+            Self::Clock => format!("the clock of node {node} is skewed or unverified"),
+            Self::Behind(entries) => format!("node {node} is {entries} log entries behind"),
+            Self::Site(site, state) => format!("node {node} is at site {site}, which is {state}"),
             Self::Leaving => format!("node {node} is being retired"),
-            Self::NoSite => format!("node {node} is at no site yet"),
+            Self::NoSite => format!("node {node} does not belong to a site yet"),
         }
     }
 }
@@ -100,12 +100,10 @@ pub enum Stays {
 impl fmt::Display for Stays {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Membership => f.write_str("the membership is being changed"),
-            Self::TransferInProgress => f.write_str("the lead moves already"),
+            Self::Membership => f.write_str("a membership change is in progress"),
+            Self::TransferInProgress => f.write_str("a leadership transfer is already in progress"),
             Self::Node(node, obstacle) => f.write_str(&obstacle.words(*node)),
-            Self::Nobody(nodes) if nodes.is_empty() => {
-                f.write_str("no other node has a vote there")
-            }
+            Self::Nobody(nodes) if nodes.is_empty() => f.write_str("the target has no other voter"),
             Self::Nobody(nodes) => {
                 let words = nodes.iter().map(|(node, obstacle)| obstacle.words(*node));
                 f.write_str(&words.collect::<Vec<_>>().join("; "))
@@ -120,7 +118,7 @@ impl Stays {
         let mut text = self.to_string();
         // Truncation is safe because the text, including site ids, is ASCII.
         text.truncate(LABEL_BYTES_MAX);
-        Label::new(&text).expect("a few words")
+        Label::new(&text).expect("the text must fit in a label")
     }
 }
 

@@ -83,17 +83,17 @@ impl DiskWatch {
             match is_stalled {
                 true => tracing::warn!(
                     seconds = STALL_TIMEOUT.as_secs(),
-                    "the disk of this leader does not answer: another node is to lead, if the other \
-                     voters are a majority"
+                    "the leader's disk has stalled; transferring leadership if the other voters \
+                     form a quorum"
                 ),
-                false => tracing::info!("the disk answers again"),
+                false => tracing::info!("disk stall resolved"),
             }
         }
         if is_stalled
             && !self.has_left
             && let Some(to) = lead.successor_of_stalled()
         {
-            tracing::warn!(to, "the lead leaves a node whose disk does not answer");
+            tracing::warn!(to, "transferring leadership: this node's disk has stalled");
             // Do not wait for the result: until the disk responds, this node cannot even record a
             // new leader. An error means that Raft has stopped.
             self.has_left = lead.raft.trigger().transfer_leader(to).await.is_ok();

@@ -43,7 +43,8 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             if let Some(why) = stuck.as_ref().filter(|_| !was_stuck) {
                 tracing::warn!(
                     %why,
-                    "the site of this leader is drained, and nobody else can lead: it goes on"
+                    "the leader's site is drained, but no other node is eligible; keeping \
+                     leadership"
                 );
             }
             was_stuck = stuck.is_some();
@@ -53,14 +54,17 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             let Ok(_moving) = self.lead.moving.try_lock() else { continue };
             match due.why {
                 Why::Drained => {
-                    tracing::info!(to = due.to, "the lead leaves a site that is drained")
+                    tracing::info!(to = due.to, "transferring leadership away from a drained site")
                 }
                 Why::Reachability => tracing::warn!(
                     to = due.to,
                     "partial partition: transferring leadership to a voter that reaches more sites"
                 ),
                 Why::Priority => {
-                    tracing::info!(to = due.to, "the lead goes to a site with a higher priority");
+                    tracing::info!(
+                        to = due.to,
+                        "transferring leadership to a site with a higher priority"
+                    );
                 }
             }
             let patience: Duration = 2 * self.silence;

@@ -168,7 +168,7 @@ impl<RT: AsyncRuntime> Leadership<RT> {
                 Err(elsewhere) => self.forward_to_leader(elsewhere.leader_id, &wish).await,
             }
         });
-        let too_late = |_| Answer::unknown("no answer in time").into();
+        let too_late = |_| Answer::unknown("no response before the timeout").into();
         let transferred = transferred.await.unwrap_or_else(too_late);
         // Wait until this node knows the new leader, so that later requests are not sent to the old
         // one.
@@ -182,14 +182,14 @@ impl<RT: AsyncRuntime> Leadership<RT> {
     async fn forward_to_leader(&self, leader: Option<NodeId>, wish: &Submission) -> Transferred {
         let member = leader.and_then(|leader| Some((leader, self.directory.get(leader)?)));
         let Some((leader, member)) = member else {
-            return Answer::unavailable("no leader is known just now", leader).into();
+            return Answer::unavailable("no leader is currently known", leader).into();
         };
         let submission = encode_submission(wish).into();
         let mut peer = self.peers.urgent(leader, &member);
         match peer.hand_over(HandOverRequest { submission }).await {
             Ok(response) => Transferred::from_wire(response.into_inner()),
             Err(status) => {
-                let words = format!("the way to the leader broke: {}", status.message());
+                let words = format!("the connection to the leader was lost: {}", status.message());
                 // If the connection failed, nothing was sent.
                 match RpcError::of(&status) {
                     Some(RpcError::Connect { .. }) => Answer::unavailable(&words, Some(leader)),
@@ -206,7 +206,7 @@ impl<RT: AsyncRuntime> Leadership<RT> {
     /// rejection reason, which only the leader knows.
     pub async fn transfer_as_leader(&self, wish: Submission) -> Transferred {
         let Command::Cluster(ClusterCommand::TransferLeader { to, .. }) = &wish.command else {
-            return Answer::rejected_locally("malformed", "this is no wish for another leader")
+            return Answer::rejected_locally("malformed", "not a leadership transfer command")
                 .into();
         };
         let to = to.clone();
@@ -214,7 +214,8 @@ impl<RT: AsyncRuntime> Leadership<RT> {
         let chosen = match (self.look(|sight| sight.choose(&to)), &moving) {
             (None, _) => {
                 let leader = self.leader().filter(|leader| *leader != self.node);
-                let words = "this node does not lead, or has just begun to; try again in a moment";
+                let words =
+                    "this node is not the leader, or was only just elected; try again shortly";
                 return Answer::unavailable(words, leader).into();
             }
             (Some(_), Err(_)) => Err(Stays::TransferInProgress),
@@ -229,7 +230,7 @@ impl<RT: AsyncRuntime> Leadership<RT> {
             // This node already leads and matches the request.
             return Transferred { answer, leader: Some(self.node) };
         };
-        tracing::info!(index, to = successor, asked = %to, "the lead goes where it was asked for");
+        tracing::info!(index, to = successor, asked = %to, "transferring leadership on request");
         let term = || self.raft.as_leader().ok().map(|leader| leader.leader_id().term);
         let before = term();
         self.hand_over(successor, 2 * self.silence).await;
@@ -238,7 +239,8 @@ impl<RT: AsyncRuntime> Leadership<RT> {
         match self.wait_for_leader(is_new).await {
             Some(leader) => Transferred { answer, leader: Some(leader) },
             None => Answer::unknown(
-                "the lead was given away, and nobody is known to have it yet: look who leads",
+                "leadership was released, but the new leader is not known yet: check which node \
+                 is the leader",
             )
             .into(),
         }

@@ -115,7 +115,7 @@ impl Block {
     }
 
     fn messages(&self) -> Result<Vec<(v1::KeptEntry, Bytes)>, String> {
-        const CHANGED: &str = "its entries cannot be told apart";
+        const CHANGED: &str = "malformed entry framing";
         let mut rest = self.bytes.clone();
         let mut all = Vec::new();
         while rest.has_remaining() {

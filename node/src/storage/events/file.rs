@@ -31,13 +31,13 @@ const FORMAT: Format<Vec<BlockHeader>> = Format {
 };
 
 fn read_1(message: &[u8]) -> Result<Vec<BlockHeader>, String> {
-    let stored = v1::EventFileHead::decode(message).map_err(|_| "it has no proper head")?;
+    let stored = v1::EventFileHead::decode(message).map_err(|_| "invalid header")?;
     let blocks: Vec<_> = stored.blocks.iter().map(BlockHeader::decode_stored).collect();
     let follow = |pair: &[BlockHeader]| pair[0].to.checked_add(1) == Some(pair[1].from);
     let is_proper = !blocks.is_empty()
         && blocks.iter().all(|block| block.from <= block.to)
         && blocks.windows(2).all(follow);
-    if is_proper { Ok(blocks) } else { Err("its blocks do not follow each other".into()) }
+    if is_proper { Ok(blocks) } else { Err("blocks are not contiguous".into()) }
 }
 
 /// When an event file must become durable.
@@ -87,12 +87,12 @@ impl EventFile {
         let length = file.length().map_err(StorageError::io("read", &full))?;
         let damaged =
             |what: &str| StorageError::SegmentDamaged { file: full.clone(), what: what.into() };
-        let file = Self::new(blocks, at).ok_or_else(|| damaged("it has no blocks"))?;
+        let file = Self::new(blocks, at).ok_or_else(|| damaged("the file has no blocks"))?;
         if file.name() != name {
-            return Err(damaged("it is another file under this one's name"));
+            return Err(damaged("the contents do not match the file name"));
         }
         if file.bytes != length {
-            return Err(damaged("it is not as long as it says"));
+            return Err(damaged("the file length does not match the header"));
         }
         Ok(file)
     }
@@ -141,7 +141,7 @@ impl EventFile {
         let full = path(EVENT_DIR, &self.name());
         let damaged = || StorageError::SegmentDamaged {
             file: full.clone(),
-            what: "its events do not match their checksum".into(),
+            what: "event checksum mismatch".into(),
         };
         let (head, place) = *self.blocks.get(at).ok_or_else(damaged)?;
         let file = disk.open(&full).map_err(StorageError::io("open", &full))?;
@@ -188,14 +188,14 @@ pub(super) fn open_files(disk: &dyn Disk) -> Opened {
     let names = remove_temporary(disk, EVENT_DIR)
         .and_then(|()| disk.list(EVENT_DIR).map_err(StorageError::io("list", EVENT_DIR)));
     let names = names.unwrap_or_else(|error| {
-        tracing::error!(%error, "events that were kept cannot be used");
+        tracing::error!(%error, "stored events are unusable");
         Vec::new()
     });
     let mut covered = None;
     for name in names.iter().filter(|name| *name != FORGOTTEN_FILE) {
         let full = path(EVENT_DIR, name);
         if !is_event_file(name) {
-            tracing::warn!(file = full, "not a file of events");
+            tracing::warn!(file = full, "ignoring file: not an event file");
             continue;
         }
         match EventFile::open(disk, name) {
@@ -205,21 +205,18 @@ pub(super) fn open_files(disk: &dyn Disk) -> Opened {
             }
             // An overlapping file would never be scanned for erased customers.
             Ok(_) => {
-                tracing::error!(
-                    file = full,
-                    "a file is deleted, whose events are in another one, too"
-                );
+                tracing::error!(file = full, "deleting redundant event file");
                 delete(disk, &full);
             }
             Err(error @ StorageError::SegmentDamaged { .. }) => {
-                tracing::error!(%error, "a file of events is deleted; its events come from a peer");
+                tracing::error!(%error, "deleting damaged event file; its events will be fetched from a peer");
                 match opened.files.is_empty() {
                     true => opened.damaged.push(full),
                     false => delete(disk, &full),
                 }
             }
             // The file may be readable after a restart, or by the release that wrote it.
-            Err(error) => tracing::error!(%error, "a file of events cannot be read"),
+            Err(error) => tracing::error!(%error, "failed to read event file"),
         }
     }
     opened
@@ -228,6 +225,6 @@ pub(super) fn open_files(disk: &dyn Disk) -> Opened {
 /// Deletes an unusable file.
 pub(super) fn delete(disk: &dyn Disk, full: &str) {
     if let Err(error) = disk.remove(full) {
-        tracing::warn!(%error, file = full, "it stays");
+        tracing::warn!(%error, file = full, "failed to delete file");
     }
 }

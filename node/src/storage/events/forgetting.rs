@@ -174,7 +174,7 @@ impl EventStore {
             match entries {
                 Ok(entries) => all.extend(entries),
                 Err(why) => {
-                    tracing::error!(why, file = file.name(), "a file of events is deleted");
+                    tracing::error!(why, file = file.name(), "deleting event file");
                     self.remove(file);
                     self.torn.notify_one();
                     return Ok(Vec::new());

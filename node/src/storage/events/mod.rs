@@ -367,6 +367,6 @@ impl EventStore {
         self.sync_oldest();
         let name = path(EVENT_DIR, &file.name());
         let removed = self.disk.remove(&name).map_err(StorageError::io("remove", &name));
-        removed.map_err(|error| tracing::warn!(%error, "a file of events stays")).is_ok()
+        removed.map_err(|error| tracing::warn!(%error, "failed to delete event file")).is_ok()
     }
 }

@@ -63,7 +63,7 @@ impl EventStore {
             return None;
         }
         if let Err(error) = self.write(to) {
-            tracing::warn!(%error, "events cannot be written now");
+            tracing::warn!(%error, "failed to write events");
         }
         let block = self.last_block_up_to(to)?;
         let is_old = block.head.length > 0 && block.head.newest < since;
@@ -103,7 +103,7 @@ impl EventStore {
             let file = EVENT_DIR.into();
             return Err(StorageError::SegmentDamaged {
                 file,
-                what: "a newer program's events".into(),
+                what: "events written by a newer release".into(),
             });
         }
         // The peer may not have finished erasing customers.

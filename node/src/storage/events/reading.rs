@@ -87,11 +87,11 @@ impl EventStore {
         match file.block(&*self.disk, at) {
             Ok(block) => Ok(Some(block)),
             Err(error @ StorageError::Io { .. }) => {
-                tracing::warn!(%error, "events cannot be read now");
+                tracing::warn!(%error, "failed to read events");
                 Err(Gone)
             }
             Err(error) => {
-                tracing::error!(%error, "a file of events is deleted; its events come from a peer");
+                tracing::error!(%error, "deleting damaged event file; its events will be fetched from a peer");
                 self.remove(file);
                 self.torn.notify_one();
                 Err(Gone)
@@ -102,7 +102,7 @@ impl EventStore {
     fn entries(&self, block: &Block) -> Result<Vec<Arc<EntryEvents>>, Gone> {
         block.entries().map_err(|why| {
             let BlockHeader { from, to, .. } = block.head();
-            tracing::error!(from, to, why, "events of these entries are not understood");
+            tracing::error!(from, to, why, "failed to decode the events of this log range");
             Gone
         })
     }

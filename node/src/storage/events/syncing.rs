@@ -72,7 +72,7 @@ impl EventStore {
         let named = if is_last { sync_names(&*self.disk, EVENT_DIR) } else { Ok(()) };
         // One failed sync must not block the other files.
         if let Err(error) = synced.and(named) {
-            tracing::warn!(%error, "events may not be on the disk yet; peers have them, too");
+            tracing::warn!(%error, "failed to sync events to disk; peers hold copies");
         }
         true
     }
@@ -107,7 +107,7 @@ impl EventStore {
         self.unsynced().extend(good.iter().map(|file| file.from));
         if !lost.is_empty() {
             let files = lost.len();
-            tracing::warn!(files, "events were not on the disk; the log repeats them");
+            tracing::warn!(files, "events were not synced to disk; replaying them from the log");
         }
         // Delete newest first, so that after a crash the next startup finds the same first bad
         // file.
@@ -121,7 +121,7 @@ impl EventStore {
         if forgetting.done > covered.max(first)
             && let Err(error) = forgetting.begin_anew(&*self.disk)
         {
-            tracing::warn!(%error, "if this node ends soon, erased customers may stay in its events");
+            tracing::warn!(%error, "erased customers may remain in stored events if this node stops soon");
             forgetting.done = 0;
         }
     }

@@ -111,12 +111,14 @@ pub(super) fn check<RT: AsyncRuntime>(
     for (at, chunk) in chunks.into_iter().enumerate() {
         let follows = end.is_none_or(|end| end == chunk.start);
         if !follows {
-            return Err(chunk.damaged(0, "it does not begin where the file before it ends"));
+            return Err(chunk.damaged(0, "the file does not start where the previous one ends"));
         }
         let walked = chunk.walk::<RT>(&mut state, see)?;
         if walked.torn {
             if at + 1 < count {
-                return Err(chunk.damaged(walked.end, "a record is cut short in the middle"));
+                return Err(
+                    chunk.damaged(walked.end, "a record in the middle of the log is truncated")
+                );
             }
             // Any later, unwritten chunk was created after this chunk's complete records. The
             // incomplete ones were never synced.
@@ -146,7 +148,7 @@ pub(super) fn clear(folder: &Path, torn: &[TornWrite]) -> Result<(), StorageErro
                     file.set_len(*keep)?;
                     file.sync_all()
                 };
-                cut().map_err(StorageError::io("cut the last record off", &name(file)))?;
+                cut().map_err(StorageError::io("truncate the last record of", &name(file)))?;
             }
             TornWrite::Chunk { file } => {
                 fs::remove_file(file).map_err(StorageError::io("remove", &name(file)))?;
@@ -260,7 +262,7 @@ impl Chunk {
             match Record::<RT>::decode(&mut reader) {
                 Ok(record) => {
                     if (records == 0) != matches!(record, WALRecord::Checkpoint(_)) {
-                        let what = "a file of the log begins with what belongs elsewhere";
+                        let what = "a log file starts with an unexpected record";
                         return Err(self.damaged(end, what));
                     }
                     state.apply(&record).map_err(|what| self.damaged(end, what))?;
@@ -322,7 +324,7 @@ impl Chunk {
         let read = self.open_at(at)?.take(4).read_to_end(&mut first);
         read.map_err(StorageError::io("read", &name(&self.path)))?;
         let proper = first.iter().zip([0, 0, 0, RECORD_TYPE_MAX]).all(|(byte, max)| *byte <= max);
-        if proper { Ok(()) } else { Err(self.damaged(at, "what is there is no record")) }
+        if proper { Ok(()) } else { Err(self.damaged(at, "invalid log record")) }
     }
 
     fn invalid_record_error(&self, at: u64, error: &io::Error) -> StorageError {
@@ -377,7 +379,7 @@ impl LogExtent {
                 self.seen = match self.seen {
                     None => Some((index, index + 1)),
                     Some((first, end)) if end == index => Some((first, end + 1)),
-                    Some(_) => return Err("an entry is missing before this one"),
+                    Some(_) => return Err("the preceding entry is missing"),
                 };
                 self.last = Some(*id);
             }
@@ -411,7 +413,7 @@ impl LogExtent {
             return Ok(());
         }
         let what = format!(
-            "there must be the entries {} to {}, there are {} to {}; a file of the log is missing",
+            "expected entries {} to {}, found {} to {}; a log file is missing",
             expected.0,
             expected.1.saturating_sub(1),
             there.0,

@@ -67,12 +67,12 @@ fn read_vote_1(message: Bytes) -> Result<Vote, Malformed> {
 /// A decoding error other than premature end of file.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
 pub(super) enum ValueDecodeError {
-    #[error("there is no {what} where one belongs")]
+    #[error("expected a {what}")]
     Other { what: &'static str },
-    #[error("the head of a {what} is damaged")]
+    #[error("corrupt {what} header")]
     Head { what: &'static str },
     /// The value has an unsupported version.
-    #[error("a {what} is of version {version}; this program knows {known}")]
+    #[error("{what} has format version {version}; this release supports {known}")]
     Version { what: &'static str, version: u8, newer: bool, known: String },
     #[error("a {0}")]
     Message(Malformed),
@@ -88,7 +88,7 @@ impl<T> ValueFormat<T> {
     fn write(&self, message: &[u8], mut to: impl Write) -> io::Result<usize> {
         let length = message.len();
         if length > MESSAGE_BYTES_MAX {
-            let what = format!("a {} of {length} bytes is too long", self.what);
+            let what = format!("{} is too long ({length} bytes)", self.what);
             return Err(io::Error::new(io::ErrorKind::InvalidInput, what));
         }
         let version = self.readers.last().map_or(0, |(version, _)| *version);

@@ -48,7 +48,7 @@ impl<RT: AsyncRuntime> Held<RT> {
         let folder = disk.root().join(LOG_DIR);
         let name = check::name(&folder);
         if !folder.is_dir() {
-            let what = "there is no log".into();
+            let what = "the log is missing".into();
             return Err(StorageError::LogDamaged { file: name, at: 0, what });
         }
         let lock = match folder.join(LOCK).exists() {
@@ -67,7 +67,8 @@ impl<RT: AsyncRuntime> Held<RT> {
     pub fn read(&self) -> Result<Contents, StorageError> {
         let folder = self.disk.root().join(LOG_DIR);
         if durable_mark::read(&self.disk)?.is_none() {
-            let what = "the mark beside the log is gone, and with it perhaps the log".into();
+            let what =
+                "the log's durability mark is missing, so the log may have been lost too".into();
             return Err(StorageError::LogDamaged { file: check::name(&folder), at: 0, what });
         }
         let mut contents = Contents::default();

@@ -41,5 +41,5 @@ pub(super) fn write(disk: &dyn Disk, durable_to: u64) -> Result<(), StorageError
 }
 
 fn read_1(message: &[u8]) -> Result<u64, String> {
-    message.try_into().map(u64::from_be_bytes).map_err(|_| "it is no mark".into())
+    message.try_into().map(u64::from_be_bytes).map_err(|_| "not a valid durability mark".into())
 }

@@ -38,7 +38,7 @@ impl Broken {
     pub fn check(&self) -> io::Result<()> {
         match self.0.get() {
             None => Ok(()),
-            Some(first) => Err(io::Error::other(format!("the log failed before: {first}"))),
+            Some(first) => Err(io::Error::other(format!("an earlier log write failed: {first}"))),
         }
     }
 }
@@ -90,5 +90,5 @@ impl<RT: AsyncRuntime> Drop for Flushed<RT> {
 
 /// Returns the error for changes that `raft-log` has dropped.
 pub(super) fn stopped() -> io::Error {
-    io::Error::new(io::ErrorKind::BrokenPipe, "the writer of the log has stopped")
+    io::Error::new(io::ErrorKind::BrokenPipe, "the log writer has stopped")
 }

@@ -127,7 +127,8 @@ impl<RT: AsyncRuntime> FileLog<RT> {
     pub fn open(data: &RealDisk, settings: LogSettings) -> Result<Self, StorageError> {
         if durable_mark::read(data)?.is_none() {
             let file = check::name(&data.root().join(LOG_DIR));
-            let what = "the mark beside the log is gone, and with it perhaps the log".into();
+            let what =
+                "the log's durability mark is missing, so the log may have been lost too".into();
             return Err(StorageError::LogDamaged { file, at: 0, what });
         }
         Self::open_or_create(data, settings)
@@ -147,7 +148,7 @@ impl<RT: AsyncRuntime> FileLog<RT> {
         let name = check::name(&folder);
         if folder.to_str().is_none() {
             // `raft-log` takes the path as a string.
-            let error = io::Error::new(io::ErrorKind::InvalidInput, "its path is not UTF-8");
+            let error = io::Error::new(io::ErrorKind::InvalidInput, "the path is not valid UTF-8");
             return Err(StorageError::io("use", &name)(error));
         }
         std::fs::create_dir_all(&folder).map_err(StorageError::io("create", &name))?;
@@ -156,7 +157,7 @@ impl<RT: AsyncRuntime> FileLog<RT> {
             let _lock = lock::<RT>(&config.wal, &name)?;
             let found = Self::look(data, &folder, &mut |_| {})?;
             for torn in &found.torn {
-                tracing::warn!(?torn, "clearing away a log record that was never complete");
+                tracing::warn!(?torn, "discarding incomplete log record");
             }
             check::clear(&folder, &found.torn)?;
         }
@@ -309,7 +310,7 @@ impl<RT: AsyncRuntime> Drop for Open<RT> {
         // There is no caller to return the error to. Acknowledged data is durable even without the
         // mark.
         if let Err(error) = shared.mark() {
-            tracing::warn!(%error, "the log is closed without a mark");
+            tracing::warn!(%error, "failed to write the durability mark while closing the log");
         }
         // Release the lock before dropping the log, which joins its thread.
         let log = shared.log.write().unwrap_or_else(PoisonError::into_inner).take();
@@ -319,7 +320,7 @@ impl<RT: AsyncRuntime> Drop for Open<RT> {
 
 /// Returns the error for a poisoned lock.
 fn poisoned_error() -> io::Error {
-    io::Error::other("a change of the log was left half done by a fault of the program")
+    io::Error::other("an internal error left a log update incomplete")
 }
 
 fn closed() -> io::Error {
@@ -369,11 +370,11 @@ fn check_durable_mark(
         if found.records <= 1 {
             return Ok(());
         }
-        let what = "there is a log, and the mark beside it is gone".into();
+        let what = "the log exists, but its durability mark is missing".into();
         return Err(StorageError::LogDamaged { file: folder.into(), at: found.end, what });
     };
     if found.end < marked {
-        let what = format!("it was durable up to byte {marked}; what came after is gone");
+        let what = format!("the log was synced up to byte {marked}, but its tail is missing");
         return Err(StorageError::LogDamaged { file: folder.into(), at: found.end, what });
     }
     Ok(())

@@ -50,7 +50,7 @@ fn read<RT: AsyncRuntime>(
 }
 
 fn gap_error(expected: u64, found: LogId) -> io::Error {
-    let what = format!("there is no entry {expected}; the next one is {found}");
+    let what = format!("entry {expected} is missing; the next entry is {found}");
     io::Error::new(io::ErrorKind::InvalidData, what)
 }
 
@@ -218,7 +218,7 @@ impl<RT: AsyncRuntime> RaftLogStorage<Types<RT>> for FileLog<RT> {
             if is_there && Some(&committed) > state.committed() && Some(&committed) <= state.last()
             {
                 log.commit(committed)
-                    .map_err(|error| shared.failed("note what is committed", error))?;
+                    .map_err(|error| shared.failed("save the commit index", error))?;
             }
             Ok(())
         })

@@ -136,7 +136,7 @@ impl RecordStore {
                 }
                 // Unreadable records cannot be deleted selectively.
                 Err(error) => {
-                    tracing::error!(%error, "records whose time is over stay in a damaged segment");
+                    tracing::error!(%error, "cannot purge expired records from a damaged segment");
                     continue;
                 }
             };

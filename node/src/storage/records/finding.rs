@@ -123,7 +123,7 @@ impl RecordStore {
         let mut is_whole = true;
         let page = self.look_up(query, SearchOrder::OldestFirst, |error| match error {
             StorageError::SegmentDamaged { .. } => {
-                tracing::warn!(%error, "a record is left out");
+                tracing::warn!(%error, "skipping unreadable record");
                 is_whole = false;
                 Ok(())
             }

@@ -226,7 +226,7 @@ impl RecordStore {
         let placed = match self.segments.all(segment) {
             Ok((_, placed)) => placed,
             Err(error) => {
-                tracing::error!(%error, "who is to be forgotten may be in a segment that cannot be read");
+                tracing::error!(%error, "an unreadable segment may still hold data of erased customers");
                 walk.strays = None;
                 // Retry only after I/O errors. A corrupt segment will never be readable.
                 if let StorageError::Io { .. } = error {

@@ -148,7 +148,7 @@ impl RecordStore {
         match store.catch_up() {
             // An unreadable segment must not prevent startup.
             Err(error) if store.is_tended() => {
-                tracing::error!(%error, "records cannot be indexed now; it is tried again");
+                tracing::error!(%error, "failed to index records; will retry");
                 store.work.notify_one();
             }
             caught_up => caught_up?,
@@ -416,7 +416,7 @@ impl RecordStore {
                 }
                 // The segment is corrupt or has just expired.
                 Err(error) => {
-                    tracing::warn!(%error, "some records are left out");
+                    tracing::warn!(%error, "skipping unreadable records");
                     visited.is_whole = false;
                     continue;
                 }
@@ -444,7 +444,7 @@ impl RecordStore {
         if let StorageError::SegmentDamaged { .. } = error
             && self.unread().insert(segment)
         {
-            tracing::error!(%error, "records of this time are incomplete here");
+            tracing::error!(%error, "records for this period are incomplete on this node");
         }
     }
 
@@ -479,7 +479,7 @@ impl RecordStore {
     fn add_to_index(&self, segment: &SegmentIdentity, keys: Keys) {
         if let Err(error) = self.index.add(segment, keys) {
             // Do not fail: the records are durable and must not be written again.
-            tracing::error!(%error, "records cannot be indexed now; it is tried again");
+            tracing::error!(%error, "failed to index records; will retry");
         }
     }
 

@@ -145,7 +145,7 @@ impl Head {
     }
 
     fn read_1(message: &[u8]) -> Result<Self, String> {
-        let stored = v1::SegmentHead::decode(message).map_err(|_| "it has no proper head")?;
+        let stored = v1::SegmentHead::decode(message).map_err(|_| "invalid header")?;
         Ok(Self {
             oldest: LogTime(stored.oldest_ms),
             newest: LogTime(stored.newest_ms),
@@ -231,11 +231,11 @@ impl Segments {
             }
             let Some((from, to)) = parse(file) else {
                 // If this is a misnamed segment, its range is reported as missing.
-                tracing::warn!(file = full(), "not a segment of records");
+                tracing::warn!(file = full(), "ignoring file: not a record segment");
                 continue;
             };
             if end >= Some(from) {
-                let what = "it covers what another one covers".into();
+                let what = "the segment overlaps another segment".into();
                 return Err(StorageError::SegmentDamaged { file: full(), what });
             }
             end = Some(to);
@@ -243,7 +243,7 @@ impl Segments {
                 Ok((head, _)) => Some(head),
                 Err(error @ StorageError::Io { .. }) => return Err(error),
                 Err(error) => {
-                    tracing::error!(%error, "a segment of records cannot be read");
+                    tracing::error!(%error, "failed to read record segment");
                     None
                 }
             };
@@ -400,7 +400,7 @@ impl Segments {
         let damaged =
             |what: &str| StorageError::SegmentDamaged { file: full.clone(), what: what.into() };
         if body.len() as u64 != head.body_length || xxh3_128(&body) != head.body_checksum {
-            return Err(damaged("its records do not match their checksum"));
+            return Err(damaged("segment checksum mismatch"));
         }
         let body = head.unpack_all(body);
         let mut placed = Vec::new();
@@ -411,7 +411,7 @@ impl Segments {
             at = next;
         }
         if placed.len() as u64 != head.records {
-            return Err(damaged("it does not hold as many records as it says"));
+            return Err(damaged("the record count does not match the header"));
         }
         Ok((head.identity(), placed))
     }
@@ -445,7 +445,7 @@ impl Segments {
         file.read_at(offset, &mut head).map_err(failed())?;
         let length = u32::from_be_bytes([head[0], head[1], head[2], head[3]]) as usize;
         if length > RECORD_BYTES_MAX {
-            return Err(damaged("a record does not match its checksum"));
+            return Err(damaged("record checksum mismatch"));
         }
         let mut bytes = vec![0; RECORD_HEAD_BYTES + length];
         let read = file.read_at(offset, &mut bytes).map_err(failed())?;
@@ -463,10 +463,10 @@ impl Segments {
         let damaged =
             |what: &str| StorageError::SegmentDamaged { file: full.clone(), what: what.into() };
         if (head.from, head.to) != (from, to) {
-            return Err(damaged("it is another segment under this one's name"));
+            return Err(damaged("the segment's contents do not match its file name"));
         }
         if body_at.checked_add(head.body_length) != Some(length) {
-            return Err(damaged("it is not as long as it says"));
+            return Err(damaged("the file length does not match the header"));
         }
         Ok((head, body_at))
     }

@@ -28,7 +28,7 @@ impl RecordStore {
         for _ in 0..self.index.file_count() {
             match search(&*self.index) {
                 Err(error @ StorageError::Index { .. }) => {
-                    tracing::warn!(%error, "a part of the record index is made anew");
+                    tracing::warn!(%error, "rebuilding part of the record index");
                     self.catch_up()?;
                 }
                 other => return other,
@@ -54,7 +54,10 @@ impl RecordStore {
             let segments = self.segments.list().into_iter().filter(is_lacking);
             let records: u64 = segments.filter_map(|segment| segment.records).sum();
             if records > INLINE_RECORDS_MAX {
-                tracing::info!(records, "records are being indexed; until then they are not found");
+                tracing::info!(
+                    records,
+                    "indexing records; searches omit them until indexing completes"
+                );
                 self.work.notify_one();
                 return Ok(());
             }
@@ -77,7 +80,7 @@ impl RecordStore {
         let mut failed = None;
         for segment in &lacking {
             match self.index_segment(*segment) {
-                Ok(()) if lacking.len() == 1 => tracing::info!("all records are indexed"),
+                Ok(()) if lacking.len() == 1 => tracing::info!("record indexing complete"),
                 Ok(()) => {}
                 // One failing segment must not delay the others.
                 Err(error) => {
@@ -114,7 +117,7 @@ impl RecordStore {
             }
             Err(error @ StorageError::Io { .. }) => return Err(error),
             Err(error) => {
-                tracing::error!(%error, "a segment of records is not indexed");
+                tracing::error!(%error, "failed to index record segment");
                 self.index.remove(from);
                 self.unread().insert(from);
             }

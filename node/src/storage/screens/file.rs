@@ -21,7 +21,7 @@ const FORMAT: Format<v1::ScreenFileHead> = Format {
 };
 
 fn read_1(message: &[u8]) -> Result<v1::ScreenFileHead, String> {
-    v1::ScreenFileHead::decode(message).map_err(|_| "it has no proper head".to_owned())
+    v1::ScreenFileHead::decode(message).map_err(|_| "invalid header".to_owned())
 }
 
 /// The screens of an hour, compressed per minute.
@@ -43,7 +43,7 @@ pub(super) fn open_hour(disk: &dyn Disk, name: &str) -> Option<(u64, Hour)> {
     let full = path(SCREEN_DIR, name);
     let hour = name.strip_suffix(SUFFIX).and_then(|hour| hour.parse().ok());
     let Some(hour) = hour.filter(|hour| self::name(*hour) == name) else {
-        tracing::warn!(file = full, "not a file of screens");
+        tracing::warn!(file = full, "ignoring file: not a dashboard snapshot file");
         return None;
     };
     let file = disk.open(&full).map_err(StorageError::io("open", &full));
@@ -52,15 +52,16 @@ pub(super) fn open_hour(disk: &dyn Disk, name: &str) -> Option<(u64, Hour)> {
             Some((hour, Hour { minutes, is_thinned: thinned, bytes: at + length }))
         }
         Err(error @ StorageError::SegmentDamaged { .. }) => {
-            tracing::error!(%error, "a file of screens is deleted; its screens come from a peer");
+            tracing::error!(%error, "deleting damaged dashboard snapshot file; its contents will be fetched from a \
+                 peer");
             if let Err(error) = disk.remove(&full) {
-                tracing::warn!(%error, file = full, "it stays");
+                tracing::warn!(%error, file = full, "failed to delete file");
             }
             None
         }
         // The file may be readable after a restart, or by the release that wrote it.
         Err(error) => {
-            tracing::error!(%error, "a file of screens cannot be read");
+            tracing::error!(%error, "failed to read dashboard snapshot file");
             None
         }
     }
@@ -75,7 +76,7 @@ fn read_head(
     let (head, at) = FORMAT.read(file, name)?;
     let length = file.length().map_err(StorageError::io("read", name))?;
     if head.hour_ms != hour || at.checked_add(head.length) != Some(length) {
-        return Err(damaged(name, "it is not as long as it says, or has another name"));
+        return Err(damaged(name, "the file's length or name does not match its header"));
     }
     Ok((head, at))
 }
@@ -92,10 +93,10 @@ pub(super) fn read_hour(disk: &dyn Disk, hour: u64) -> Result<Minutes, StorageEr
     let read = file.read_at(at, &mut body).map_err(StorageError::io("read", &full))?;
     body.truncate(read);
     if framed::number(&head.checksum, "checksum") != Ok(xxh3_128(&body)) {
-        return Err(damaged(&full, "its screens do not match their checksum"));
+        return Err(damaged(&full, "dashboard snapshot checksum mismatch"));
     }
     let hour = v1::ScreenHour::decode(Bytes::from(body));
-    let hour = hour.map_err(|_| damaged(&full, "its screens cannot be told apart"))?;
+    let hour = hour.map_err(|_| damaged(&full, "malformed dashboard snapshot framing"))?;
     Ok(hour.minutes.into_iter().map(|minute| (minute.minute_ms, minute)).collect())
 }
 

@@ -73,7 +73,7 @@ impl ScreenStore {
             .and_then(|()| disk.list(SCREEN_DIR).map_err(StorageError::io("list", SCREEN_DIR)))
             .map(|names| names.iter().filter_map(|name| open_hour(&*disk, name)).collect());
         let hours = hours.unwrap_or_else(|error| {
-            tracing::error!(%error, "screens that were kept cannot be used");
+            tracing::error!(%error, "stored dashboard snapshots are unusable");
             BTreeMap::new()
         });
         Self { disk, inner: Mutex::new(Inner { hours, ..Inner::default() }) }
@@ -126,12 +126,13 @@ impl ScreenStore {
         match read_hour(&*self.disk, hour) {
             Ok(minutes) => Some(minutes),
             Err(error @ StorageError::SegmentDamaged { .. }) => {
-                tracing::error!(%error, "screens of an hour are deleted; they come from a peer");
+                tracing::error!(%error, "deleting one hour of damaged dashboard snapshots; they will be fetched from \
+                     a peer");
                 self.remove(inner, hour);
                 None
             }
             Err(error) => {
-                tracing::warn!(%error, "screens of an hour cannot be read now");
+                tracing::warn!(%error, "failed to read one hour of dashboard snapshots");
                 None
             }
         }
@@ -142,7 +143,7 @@ impl ScreenStore {
         inner.running.take_if(|(running, _)| *running == hour);
         let name = path(SCREEN_DIR, &name(hour));
         if let Err(error) = self.disk.remove(&name) {
-            tracing::warn!(%error, file = name, "screens stay");
+            tracing::warn!(%error, file = name, "failed to delete dashboard snapshot file");
         }
     }
 

@@ -54,8 +54,8 @@ struct Head {
 
 impl Head {
     fn read_1(message: &[u8]) -> Result<Self, String> {
-        let stored = v1::SnapshotFileHead::decode(message).map_err(|_| "it has no proper head")?;
-        let membership = stored.membership.ok_or("its head has no membership")?;
+        let stored = v1::SnapshotFileHead::decode(message).map_err(|_| "invalid header")?;
+        let membership = stored.membership.ok_or("the header has no cluster membership")?;
         let last_membership =
             stored_membership_from_stored(membership).map_err(|error| error.to_string())?;
         Ok(Self {
@@ -63,7 +63,7 @@ impl Head {
                 last_log_id: stored.log_id.map(log_id_from_stored),
                 last_membership,
             },
-            payload_length: stored.payload_length.ok_or("its head has no length")?,
+            payload_length: stored.payload_length.ok_or("the header has no payload length")?,
             payload_checksum: framed::number(&stored.payload_checksum, "checksum")?,
         })
     }
@@ -341,7 +341,7 @@ impl Snapshot {
         let (head, payload_at) = FORMAT.read(&*file, &path)?;
         if head.payload_length.checked_add(payload_at) != Some(length) {
             let what = format!(
-                "it has {} bytes behind its head, must have {}",
+                "the payload has {} bytes, expected {}",
                 length - payload_at,
                 head.payload_length
             );
@@ -446,13 +446,13 @@ impl Payload {
         if *at >= snapshot.length {
             return match hash.digest128() == snapshot.payload_checksum {
                 true => Ok(None),
-                false => Err(snapshot.damaged("its payload does not match its checksum")),
+                false => Err(snapshot.damaged("payload checksum mismatch")),
             };
         }
         let mut piece = vec![0; READ_BYTES];
         let read = snapshot.read_raw(*at, &mut piece)?;
         if read == 0 {
-            return Err(snapshot.damaged("it was cut short"));
+            return Err(snapshot.damaged("the snapshot is truncated"));
         }
         piece.truncate(read);
         hash.update(&piece);

@@ -150,7 +150,7 @@ impl Drop for SessionGuard {
         }
         routes.sessions.remove(&self.agent);
         if !self.is_over {
-            tracing::debug!(agent = %self.agent, epoch = self.epoch.0, "session lost: its stream broke");
+            tracing::debug!(agent = %self.agent, epoch = self.epoch.0, "session lost: session stream disconnected");
             self.connected.reports.on_session_lost(self.agent.clone(), self.epoch);
         }
     }
@@ -277,7 +277,7 @@ impl Drop for StreamGuard {
         let before = front_end.streams.len();
         front_end.streams.retain(|stream| stream.number != self.number);
         if front_end.streams.len() < before {
-            tracing::debug!(ingress = %self.ingress, "stream of a front end closed");
+            tracing::debug!(ingress = %self.ingress, "ingress stream closed");
             routes.on_stream_closed(&self.connected.reports, &self.ingress);
         }
     }

@@ -37,20 +37,20 @@ use plan::MovePlan;
 #[derive(Debug, Args)]
 #[command(group(ArgGroup::new("where").required(true).multiple(true).args(["to", "serve", "to_site"])))]
 pub struct AgentMoveArgs {
-    /// Who is moved.
+    /// Agents to move.
     #[command(flatten)]
     pub who: AgentSelectionArgs,
-    /// The queue to serve, in place of --from or of all their queues.
+    /// Destination queue. It replaces --from, or all of the agents' queues.
     #[arg(long, value_name = "QUEUE", value_parser = parse_queue)]
     pub to: Option<QueueId>,
-    /// The queue that --to replaces; the others stay.
+    /// Queue that --to replaces; other queues are kept.
     #[arg(long, value_name = "QUEUE", value_parser = parse_queue, requires = "to")]
     pub from: Option<QueueId>,
-    /// Their grade for the queue: agents with grade 1 come first. Default: the grade of --from, or
-    /// 1.
+    /// Grade in the destination queue; grade 1 agents are offered contacts first. Default: the
+    /// grade in --from, or 1.
     #[arg(long, value_name = "N", requires = "to", value_parser = clap::value_parser!(u32).range(1..=10))]
     pub grade: Option<u32>,
-    /// All queues to serve, each with its grade: `billing=1,general=2`.
+    /// Complete list of queues to serve, with grades: `billing=1,general=2`.
     #[arg(
         long,
         value_name = "QUEUE=N,…",
@@ -59,13 +59,15 @@ pub struct AgentMoveArgs {
         conflicts_with = "to"
     )]
     pub serve: Vec<Assignment>,
-    /// The site they belong to in reports. Where they work is where they log in.
+    /// Site to which the agents are attributed in reports. They still work at the site where they
+    /// log in.
     #[arg(long, value_name = "SITE", value_parser = parse_site)]
     pub to_site: Option<SiteId>,
-    /// For how long, 1s to 400d, or until when: 18:00, 'tomorrow 8:00', 2027-02-01T12:00. Without it the move is permanent.
+    /// Duration (1s to 400d) or end time (18:00, 'tomorrow 8:00', 2027-02-01T12:00). Default:
+    /// permanent.
     #[arg(long = "for", visible_alias = "until", value_name = "TIME", overrides_with = "length")]
     pub length: Option<Length>,
-    /// Whether, and why.
+    /// Confirmation and audit reason.
     #[command(flatten)]
     pub consent: Consent,
 }

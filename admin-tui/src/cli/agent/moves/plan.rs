@@ -259,8 +259,8 @@ impl Printable for MovePlan {
             left("STATE").human_only(),
             left("PRESENCE").for_programs(),
             right("CONTACTS").for_programs(),
-            left("SERVES").wrappable(),
-            left("THEN").wrappable(),
+            left("QUEUES").wrappable(),
+            left("AFTER").wrappable(),
             left("OUTCOME"),
         ]);
         let mut notes = String::new();
@@ -285,7 +285,7 @@ impl Printable for MovePlan {
             left("QUEUE"),
             right("WAITING"),
             right("AGENTS NOW"),
-            right("AGENTS THEN"),
+            right("AGENTS AFTER"),
         ]);
         for QueueRow { queue, waiting, agents_now, agents_then } in &self.queues {
             let (now, then) = (agents_now.to_string(), agents_then.to_string());
@@ -294,7 +294,7 @@ impl Printable for MovePlan {
         let offered = self.offered.and_then(offered_words);
         let queues = match &self.doubt {
             Some(_) if self.queues.is_empty() => String::new(),
-            _ => queues.text("no queue would notice"),
+            _ => queues.text("no queues affected"),
         };
         let more = offered.iter().chain(&self.doubt).map(|text| format!("{}\n", plain(text)));
         let more: String = more.collect();
@@ -312,7 +312,7 @@ impl Printable for MovePlan {
         });
         format!(
             "{}{notes}\n{queues}{more}\n{}\n\n{}",
-            agents.text("no agent matches"),
+            agents.text("no matching agents"),
             all.join(", "),
             self.freshness.line()
         )

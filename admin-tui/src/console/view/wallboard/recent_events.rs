@@ -11,7 +11,7 @@ use crate::console::view::shape::{Columns, MORE, fitting, lasting};
 const COLUMNS: Columns = [&columns(0), &columns(MORE)];
 
 const fn columns(more: u16) -> [Column; 2] {
-    [number("AGO", 7 + more, 0), wide("WHAT HAPPENED", 20, 0)]
+    [number("AGO", 7 + more, 0), wide("EVENT", 20, 0)]
 }
 
 pub(super) fn listing<'a>(model: &'a Model, board: &'a Board) -> Listing<'a> {
@@ -33,9 +33,9 @@ pub(super) fn listing<'a>(model: &'a Model, board: &'a Board) -> Listing<'a> {
             vec![cell(ago), styled_cell(what, *tone)]
         }),
         nothing: match (model.recent_events.is_read(), model.recent_events.is_missed) {
-            (true, _) => "nothing since yesterday",
-            (false, true) => "no node tells it",
-            (false, false) => "reading …",
+            (true, _) => "no events since yesterday",
+            (false, true) => "no data from nodes",
+            (false, false) => "loading …",
         },
         order: (0, false),
         orders: &[],

@@ -52,9 +52,7 @@ pub(super) struct RepeatsQuery {
 pub(super) enum AggregationError {
     #[error(transparent)]
     Unreadable(#[from] StorageError),
-    #[error(
-        "more than {REPEAT_CUSTOMERS_MAX} customers came within so many days: ask for fewer days"
-    )]
+    #[error("the period covers more than {REPEAT_CUSTOMERS_MAX} customers: request fewer days")]
     TooManyCustomers,
 }
 

@@ -50,7 +50,9 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             api::ReportSubject::Agents => Subject::Agent,
             api::ReportSubject::Sites => Subject::Site,
             api::ReportSubject::Unspecified => {
-                return Err(Status::invalid_argument("a report is of queues, agents or sites"));
+                return Err(Status::invalid_argument(
+                    "a report must be grouped by queue, agent or site",
+                ));
             }
         };
         let every = request.interval_ms.map(Millis);
@@ -59,23 +61,24 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             every == WEEK || every >= INTERVAL && divides_days
         };
         if every.is_some_and(|every| !fits(every)) {
-            let why = "intervals are weeks, or whole quarters of an hour that divide 24 hours";
+            let why = "the interval must be a week, or a multiple of 15 minutes that divides 24 \
+                       hours evenly";
             return Err(Status::invalid_argument(why));
         }
         let channel = request.channel.map(channel_from_stored).transpose().map_err(malformed)?;
         let earlier_days = request.earlier_days;
         if earlier_days.is_some_and(|days| days == 0 || u64::from(days) > DAYS_MAX) {
-            let why = format!("a report is compared with 1 to {DAYS_MAX} days before");
+            let why = format!("the comparison period must be 1 to {DAYS_MAX} days earlier");
             return Err(Status::invalid_argument(why));
         }
         let within = request.repeat_days.map(repeats_within).transpose()?;
         if within.is_some() && subject != Subject::Queue {
-            return Err(Status::invalid_argument("customers come again to queues"));
+            return Err(Status::invalid_argument("repeat contacts are reported for queues only"));
         }
         // Run one report at a time, since each occupies a CPU for seconds. Dashboards use separate
         // permits.
         let turn = RT::timeout(PERMIT_TIMEOUT, self.reports.clone().acquire_owned()).await;
-        let busy = || Status::unavailable("this node makes another report; try again");
+        let busy = || Status::unavailable("this node is busy generating another report; try again");
         let turn = turn.map_err(|_| busy())?.map_err(|_| busy())?;
         let (from, to) = (LogTime(request.from_ms), request.to_ms.map(LogTime));
         // Reports cover whole quarters of an hour, and repeat contacts depend on later contacts.
@@ -86,7 +89,7 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
             let now = centre.now().plus(Millis(1));
             let time = expand_to_quarters(&(from..to.unwrap_or(now).min(now)));
             if time.end.since(time.start).0 > DAYS_MAX * DAY.0 {
-                let why = format!("a report is of {DAYS_MAX} days at most");
+                let why = format!("a report can cover at most {DAYS_MAX} days");
                 return Err(Status::invalid_argument(why));
             }
             let scale = Scale { every, channel, ..Scale::default() };
@@ -119,8 +122,9 @@ impl<RT: AsyncRuntime> ReadsService<RT> {
         drop(call);
         let (report, incomplete) = added.map_err(uncounted)?;
         if report.has_too_many_rows() {
-            let why =
-                format!("this has more than {REPORT_ROWS_MAX} rows: ask for longer intervals");
+            let why = format!(
+                "the report would have more than {REPORT_ROWS_MAX} rows: use a longer interval"
+            );
             return Err(Status::invalid_argument(why));
         }
         let rows = report.into_rows().into_iter();
@@ -174,7 +178,7 @@ fn uncounted(why: AggregationError) -> Status {
 /// Validates a repeat-contact window given in days.
 pub(super) fn repeats_within(days: u32) -> Result<Millis, Status> {
     if days == 0 || days > REPEAT_DAYS_MAX {
-        let why = format!("a customer comes again within 1 to {REPEAT_DAYS_MAX} days");
+        let why = format!("the repeat contact window must be 1 to {REPEAT_DAYS_MAX} days");
         return Err(Status::invalid_argument(why));
     }
     Ok(Millis::days(days.into()))
@@ -188,7 +192,8 @@ fn repeats_query(centre: &Centre, within: Millis, first: LogTime) -> Result<Repe
     {
         let days = kept.0 / DAY.0;
         let why = format!(
-            "records of contacts are kept for {days} days, and who came again is only in them: ask for a later time"
+            "repeat contacts are computed from contact records, which are retained for {days} \
+             days: request a more recent period"
         );
         return Err(Status::invalid_argument(why));
     }
@@ -213,7 +218,7 @@ fn earlier(
 /// Returns the time zone of the reporting days, or `None` if none is configured.
 fn zone_of(centre: &Centre) -> Result<Option<Zone>, Status> {
     time_zone(centre).map_err(|error| {
-        let why = format!("the time zone of the reporting days cannot be read: {error}");
+        let why = format!("cannot load the reporting time zone: {error}");
         Status::failed_precondition(why)
     })
 }

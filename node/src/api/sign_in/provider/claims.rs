@@ -37,10 +37,13 @@ impl Claims {
         nonce: Option<&str>,
         now_ms: u64,
     ) -> Result<Self, String> {
-        let claims = decode(id_token).ok_or("the ID token is not understood")?;
+        let claims = decode(id_token).ok_or("the ID token cannot be parsed")?;
         let text = |name: &str| claims.get(name).and_then(Value::as_str);
         if text("iss") != Some(provider.issuer.as_str()) {
-            return Err(format!("the ID token is by {:?}", text("iss").unwrap_or_default()));
+            return Err(format!(
+                "the ID token has an unexpected issuer: {:?}",
+                text("iss").unwrap_or_default()
+            ));
         }
         let client = provider.client.as_str();
         let audience = claim_strings(claims.get("aud"));
@@ -50,21 +53,26 @@ impl Claims {
             None => audience.len() == 1,
         };
         if !is_ours || !audience.contains(&client) {
-            return Err(format!("the ID token is for {}", audience.join(", ")));
+            return Err(format!(
+                "the ID token has an unexpected audience: {}",
+                audience.join(", ")
+            ));
         }
         let ends = claims.get("exp").and_then(Value::as_f64);
         if ends.is_none_or(|ends| ends + CLOCK_SKEW_S < now_ms as f64 / 1_000.0) {
-            return Err("the ID token is over: are the clocks right?".to_owned());
+            return Err("the ID token has expired: check the system clocks".to_owned());
         }
         if nonce.is_some_and(|nonce| text("nonce") != Some(nonce)) {
-            return Err("the ID token belongs to another browser".to_owned());
+            return Err(
+                "the ID token was issued for another browser session (nonce mismatch)".to_owned()
+            );
         }
         // An unmanaged Google account may use an address that its holder no longer owns. Google
         // sets `hd` for accounts managed by an organisation.
         let is_managed = text("hd").is_some() || text("email").is_some_and(is_gmail);
         let is_by_address = text("iss") == Some(GOOGLE) && provider.person.as_str() == "email";
         if nonce.is_some() && is_by_address && !is_managed {
-            return Err("no company manages this Google account".to_owned());
+            return Err("this Google account is not managed by an organisation".to_owned());
         }
         let person = Self::of(&claims, provider)?;
         if nonce.is_some() && has_group_overage(&claims, provider.groups.as_str()) {
@@ -85,10 +93,10 @@ impl Claims {
         provider: &Provider,
     ) -> Result<(Self, bool), String> {
         if status != StatusCode::OK {
-            return Err(format!("its UserInfo endpoint answers {status}"));
+            return Err(format!("the UserInfo endpoint returned {status}"));
         }
         let claims: Value = serde_json::from_slice(body)
-            .map_err(|error| format!("what it says of somebody is not understood: {error}"))?;
+            .map_err(|error| format!("cannot parse the UserInfo response: {error}"))?;
         let has_groups = claims.get(provider.groups.as_str()).is_some();
         Ok((Self::of(&claims, provider)?, has_groups))
     }
@@ -96,9 +104,10 @@ impl Claims {
     fn of(claims: &Value, provider: &Provider) -> Result<Self, String> {
         let person = provider.person.as_str();
         let name = claims.get(person).and_then(Value::as_str);
-        let name = name.ok_or_else(|| format!("the provider tells no claim {person:?}"))?;
+        let name =
+            name.ok_or_else(|| format!("the provider did not return the claim {person:?}"))?;
         if person == "email" && claims.get("email_verified") == Some(&Value::Bool(false)) {
-            return Err(format!("the provider has not verified that {name} is their address"));
+            return Err(format!("the provider has not verified the address {name}"));
         }
         let groups = claim_strings(claims.get(provider.groups.as_str()));
         Ok(Self {
@@ -146,8 +155,8 @@ fn principal(name: &str, provider: &Provider) -> Result<PrincipalId, String> {
     let short = domain.as_deref().and_then(|domain| lower.strip_suffix(domain));
     let short = short.unwrap_or(&lower);
     PrincipalId::new(short).map_err(|_| {
-        let hint = if short.contains('@') { ": set `domain` to what is behind the @" } else { "" };
-        format!("the provider calls them {name:?}, which is no name here{hint}")
+        let hint = if short.contains('@') { ": set `domain` to the part after the @" } else { "" };
+        format!("the provider returned {name:?}, which is not a valid user name{hint}")
     })
 }
 

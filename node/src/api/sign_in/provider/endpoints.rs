@@ -32,12 +32,15 @@ impl Endpoints {
     /// Parses and validates a discovery document. The error is a human-readable message.
     pub fn read(issuer: &str, status: StatusCode, body: &[u8]) -> Result<Self, String> {
         if status != StatusCode::OK {
-            return Err(format!("{} answers {status}", Self::address(issuer)));
+            return Err(format!("{} returned {status}", Self::address(issuer)));
         }
         let read: Self = serde_json::from_slice(body)
-            .map_err(|error| format!("{} is not understood: {error}", Self::address(issuer)))?;
+            .map_err(|error| format!("cannot parse {}: {error}", Self::address(issuer)))?;
         if read.issuer != issuer {
-            return Err(format!("the issuer calls itself {:?}, and not {issuer:?}", read.issuer));
+            return Err(format!(
+                "the discovery document names the issuer {:?}, expected {issuer:?}",
+                read.issuer
+            ));
         }
         let all = [
             Some(&read.authorization_endpoint),
@@ -46,7 +49,7 @@ impl Endpoints {
         ];
         let is_open = |address: &&String| !address.starts_with("https://");
         if let Some(open) = all.into_iter().flatten().find(is_open) {
-            return Err(format!("{open:?} is no address with HTTPS"));
+            return Err(format!("{open:?} is not an HTTPS URL"));
         }
         Ok(read)
     }

@@ -46,7 +46,7 @@ where
     let Question { to, form, authorization } = question;
     let uri: Uri = to.parse().map_err(io::Error::other)?;
     let (Some("https"), Some(host)) = (uri.scheme_str(), uri.host()) else {
-        return Err(io::Error::other(format!("{to:?} is no address with HTTPS")));
+        return Err(io::Error::other(format!("{to:?} is not an HTTPS URL")));
     };
     let named = match uri.port_u16() {
         Some(port) => format!("{host}:{port}"),

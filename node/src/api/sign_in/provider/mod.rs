@@ -118,7 +118,7 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
             let answer = self.answer(gateway, heard, say.clone());
             let answer = match RT::timeout(CALL_TIMEOUT, answer).await {
                 Ok(answer) => answer,
-                Err(_) => Err(Status::unavailable("the OpenID provider does not answer in time")),
+                Err(_) => Err(Status::unavailable("the request to the OpenID provider timed out")),
             };
             // The gateway may have disconnected.
             let _ = say.send(answer.map(|last| WithProviderResponse { message: Some(last) }));
@@ -135,7 +135,7 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         let wanted = heard.message().await?.and_then(|first| first.message);
         let provider = self.entrance.node.state().view().centre().provider().cloned();
         let provider = provider.ok_or_else(|| {
-            Status::failed_precondition("no OpenID provider is set up in this contact centre")
+            Status::failed_precondition("no OpenID provider is configured for this contact centre")
         })?;
         let mut visit = Visit { provider, gateway, tunnel: Tunnel::new(heard, say) };
         match wanted {
@@ -143,7 +143,7 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
             Some(Wanted::Finish(finish)) => self.finish(&mut visit, &finish).await,
             Some(Wanted::Renew(renew)) => self.renew(&mut visit, renew).await,
             Some(Wanted::Leave(leave)) => self.leave(&mut visit, &leave).await,
-            _ => Err(Status::invalid_argument("the first message says what is wanted")),
+            _ => Err(Status::invalid_argument("the first message must specify the operation")),
         }
     }
 
@@ -169,8 +169,8 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         let Claims { principal, roles, limits } = claims.map_err(Status::failed_precondition)?;
         let refresh_token = refresh_token.ok_or_else(|| {
             Status::failed_precondition(
-                "the provider gives no refresh token: allow them for this client, or add the scope \
-                 offline_access",
+                "the provider returned no refresh token: enable refresh tokens for this client, \
+                 or add the offline_access scope",
             )
         })?;
         let way = way(&visit.provider, Some(address), roles, &limits);
@@ -189,7 +189,8 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
             let known = centre.sign_in_session(&key_of(secret.as_bytes()));
             let goes_on = |known: &&SignInSession| asked < centre.end_of(known, asked);
             let session = known.filter(|known| known.vouched).filter(goes_on);
-            let session = session.ok_or_else(|| Status::unauthenticated("this session is over"))?;
+            let session =
+                session.ok_or_else(|| Status::unauthenticated("this session has ended"))?;
             let voucher = centre.voucher(&session.principal, asked);
             (session.clone(), voucher.map(|voucher| (voucher.roles, voucher.limits.clone())))
         };
@@ -220,14 +221,14 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
                 };
                 let Claims { principal, roles, limits } = claims;
                 if principal != session.principal {
-                    let why = format!("it calls them {principal} now");
+                    let why = format!("the provider now identifies the user as {principal}");
                     return Err(self.end_denied_session(&session, &why).await);
                 }
                 let kept = before.clone().filter(|_| !has_groups);
                 (kept.unwrap_or((roles, limits)), refresh_token)
             }
             None => {
-                let down = || Status::unavailable("the OpenID provider does not work");
+                let down = || Status::unavailable("the OpenID provider is unavailable");
                 (before.clone().ok_or_else(down)?, None)
             }
         };
@@ -280,7 +281,7 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         id_token: Option<&str>,
         nonce: Option<&str>,
     ) -> Result<Claims, String> {
-        let id_token = id_token.ok_or("the provider gives no ID token")?;
+        let id_token = id_token.ok_or("the provider returned no ID token")?;
         Claims::read(id_token, provider, nonce, self.entrance.sessions.wall().now_ms())
     }
 
@@ -302,14 +303,14 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
     /// Ends a session because the provider has denied access.
     async fn end_denied_session(&self, session: &SignInSession, why: &str) -> Status {
         let SignInSession { principal, key, .. } = session;
-        tracing::info!(%principal, why, "the OpenID provider does not let somebody in any more");
+        tracing::info!(%principal, why, "the OpenID provider rejected a session refresh");
         let signs_out = DutyCommand::SignOut { session: key.clone() }.into();
-        let reason = Label::new("the OpenID provider does not let them in any more").ok();
+        let reason = Label::new("access revoked by the OpenID provider").ok();
         let signs_out = Submission { reason, ..Submission::new(principal.clone(), signs_out) };
         if let Err(status) = self.entrance.submit(&signs_out).await {
-            tracing::info!(%principal, why = status.message(), "their session ends by itself");
+            tracing::info!(%principal, why = status.message(), "failed to end the session; it will expire instead");
         }
-        Status::unauthenticated(format!("the OpenID provider does not let you in any more: {why}"))
+        Status::unauthenticated(format!("the OpenID provider no longer grants you access: {why}"))
     }
 
     // -- Requests to the provider -----------------------------------------------------------------
@@ -336,7 +337,7 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
         if visit.tunnel.is_left() {
             return true;
         }
-        tracing::warn!(gateway = %visit.gateway, %why, "the OpenID provider does not work");
+        tracing::warn!(gateway = %visit.gateway, %why, "the OpenID provider is unavailable");
         lock(&self.down).insert(visit.gateway.clone(), RT::Instant::now() + PROVIDER_BACKOFF);
         false
     }
@@ -366,7 +367,9 @@ impl<RT: AsyncRuntime> RelyingParty<RT> {
     ) -> Result<(Claims, bool), Failure> {
         let Known { tls, endpoints, .. } = self.known(visit).await?;
         let (Some(to), Some(access_token)) = (&endpoints.userinfo_endpoint, access_token) else {
-            return Err(Failure::Other("it does not say again who somebody is".to_owned()));
+            return Err(Failure::Other(
+                "the provider returned no user identity on refresh".to_owned(),
+            ));
         };
         let authorization = Some(format!("Bearer {access_token}"));
         let question = Question { to, form: None, authorization };
@@ -407,7 +410,7 @@ async fn ask<RT: AsyncRuntime>(
 ) -> Result<(StatusCode, Bytes), Failure> {
     match RT::timeout(ANSWER_WITHIN, http::ask(tunnel, tls, question)).await {
         Ok(answer) => answer.map_err(|error| Failure::Other(error.to_string())),
-        Err(_) => Err(Failure::Other(format!("no answer in {ANSWER_WITHIN:?}"))),
+        Err(_) => Err(Failure::Other(format!("no response within {ANSWER_WITHIN:?}"))),
     }
 }
 
@@ -415,10 +418,10 @@ impl From<Failure> for Status {
     fn from(failure: Failure) -> Self {
         match failure {
             Failure::No(why) => {
-                Self::unauthenticated(format!("the OpenID provider does not let you in: {why}"))
+                Self::unauthenticated(format!("the OpenID provider denied access: {why}"))
             }
             Failure::Other(why) => {
-                Self::unavailable(format!("the OpenID provider does not work: {why}"))
+                Self::unavailable(format!("the OpenID provider is unavailable: {why}"))
             }
         }
     }

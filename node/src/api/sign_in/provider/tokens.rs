@@ -78,12 +78,12 @@ impl Tokens {
     pub fn read(status: StatusCode, body: &[u8]) -> Result<Self, Failure> {
         if status == StatusCode::OK {
             return serde_json::from_slice(body).map_err(|error| {
-                Failure::Other(format!("its tokens are not understood: {error}"))
+                Failure::Other(format!("cannot parse the token response: {error}"))
             });
         }
         let Ok(TokenErrorResponse { error, error_description }) = serde_json::from_slice(body)
         else {
-            return Err(Failure::Other(format!("it answers {status}")));
+            return Err(Failure::Other(format!("the token endpoint returned {status}")));
         };
         let is_throttled = error_description.as_deref().is_some_and(|description| {
             description.split(|c: char| !c.is_alphanumeric()).any(|word| word == ENTRA_THROTTLED)

@@ -128,7 +128,7 @@ pub(super) fn push_record(body: &mut Vec<u8>, logged: &LoggedRecord) {
 
 /// Decodes the record at offset `at`, and returns it with the offset of the next record.
 pub(super) fn record_at(body: &Bytes, at: usize) -> Result<(LoggedRecord, usize), String> {
-    const CHANGED: &str = "a record does not match its checksum";
+    const CHANGED: &str = "record checksum mismatch";
     let head = body.get(at..at + RECORD_HEAD_BYTES).ok_or(CHANGED)?;
     let length = u32::from_be_bytes([head[0], head[1], head[2], head[3]]) as usize;
     let from = at + RECORD_HEAD_BYTES;

@@ -46,7 +46,7 @@ impl Catalogue {
         let failed = |what| StorageError::Index { file: folder.display().to_string(), what };
         wait_for_lock(folder, locked_max).map_err(failed)?;
         let db = open(folder).or_else(|what| {
-            tracing::warn!(what, "the list of index files is made anew");
+            tracing::warn!(what, "rebuilding the catalogue of index files");
             match fs::remove_dir_all(folder) {
                 Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error.to_string()),
                 _ => open(folder),
@@ -93,7 +93,7 @@ impl Catalogue {
         match catch_sled_panic(|| work(db)) {
             Ok(done) => Some(done),
             Err(what) => {
-                tracing::error!(what, "the list of index files cannot be used");
+                tracing::error!(what, "the catalogue of index files is unusable");
                 *held = None;
                 None
             }
@@ -111,7 +111,7 @@ fn numbers((number, checksum): (sled::IVec, sled::IVec)) -> (u64, u64) {
 fn catch_sled_panic<T>(work: impl FnOnce() -> sled::Result<T>) -> Result<T, String> {
     match contain_panic(work) {
         Ok(done) => done.map_err(|error| error.to_string()),
-        Err(_) => Err("it panicked".into()),
+        Err(_) => Err("sled panicked".into()),
     }
 }
 
@@ -127,14 +127,14 @@ fn open(folder: &Path) -> Result<sled::Db, String> {
 /// is dropped, and signals a held lock only through an error message.
 #[expect(
     clippy::disallowed_methods,
-    reason = "a lock of this machine, under which nothing is simulated"
+    reason = "waits for an OS file lock, which is never simulated"
 )]
 pub(super) fn wait_for_lock(folder: &Path, locked_max: Duration) -> Result<(), String> {
     let Ok(file) = fs::File::open(folder.join("db")) else { return Ok(()) };
     let begun = Instant::now();
     while let Err(fs::TryLockError::WouldBlock) = file.try_lock() {
         if begun.elapsed() >= locked_max {
-            return Err("another process, or another part of this one, has it open".into());
+            return Err("already open in this or another process".into());
         }
         thread::sleep(LOCK_POLL_INTERVAL);
     }

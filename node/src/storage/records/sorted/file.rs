@@ -75,7 +75,7 @@ impl Head {
     }
 
     fn read_1(bytes: &[u8]) -> Result<Self, String> {
-        let (head, segments) = bytes.split_at_checked(HEAD_BYTES).ok_or("it has no proper head")?;
+        let (head, segments) = bytes.split_at_checked(HEAD_BYTES).ok_or("invalid header")?;
         let word = |at: usize| u32::from_be_bytes(array(head, at));
         let long = |at: usize| u64::from_be_bytes(array(head, at));
         let segment = |bytes: &[u8]| SegmentIdentity {
@@ -134,7 +134,7 @@ impl IndexFile {
         let (head, _) = FORMAT.read(&*file, &path)?;
         let length = file.length().map_err(StorageError::io("read", &path))?;
         if head.root.offset.checked_add(head.root.length) != Some(length) {
-            let what = "it is not as long as it says".into();
+            let what = "the file length does not match the header".into();
             return Err(StorageError::Index { file: path, what });
         }
         Ok(Self { number, head, path, file: Mutex::new(file) })
@@ -146,7 +146,7 @@ impl IndexFile {
     }
 
     pub fn damaged(&self) -> StorageError {
-        StorageError::Index { file: self.path.clone(), what: "a block is damaged".into() }
+        StorageError::Index { file: self.path.clone(), what: "corrupt block".into() }
     }
 
     /// Reads and verifies a block.

@@ -171,7 +171,7 @@ impl SortedIndex {
     fn remove_files(&self, numbers: Vec<u64>) {
         for number in numbers {
             if let Err(error) = IndexFile::remove(&*self.disk, number) {
-                tracing::warn!(%error, "a file of the record index is left until the next start");
+                tracing::warn!(%error, "failed to delete a record index file; leaving it until the next start");
             }
             self.catalogue.remove(number);
         }
@@ -272,12 +272,12 @@ impl RecordIndex for SortedIndex {
                 Ok(file) => {
                     tracing::warn!(
                         number,
-                        "a file of the record index is not listed: it is made anew"
+                        "record index file is not in the catalogue; rebuilding it"
                     );
                     bad.push(file.number);
                 }
                 Err(error) => {
-                    tracing::warn!(%error, "a file of the record index is made anew");
+                    tracing::warn!(%error, "rebuilding record index file");
                     bad.push(number);
                 }
             }
