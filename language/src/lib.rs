@@ -139,7 +139,7 @@ pub fn fixed(english: &'static str) -> &'static str {
 /// Translates an English text known only at run time, such as a description from the command-line
 /// parser. An unknown text is unchanged.
 pub fn text(english: &str) -> Cow<'_, str> {
-    replacement(english).map_or(Cow::Borrowed(english), Message::localised)
+    replacement(english).map_or(Cow::Borrowed(english), |message| message.localised())
 }
 
 /// Returns the message to display instead of an English text, or `None` if the text is unknown or
