@@ -244,7 +244,7 @@ mod tests {
     fn single_word_is_translated_only_in_known_positions() {
         let ukrainian = |text| Language::Ukrainian.within(|| received(text).into_owned());
         assert!(ukrainian("aborted by olena: stop").ends_with("olena: stop"));
-        assert_eq!(ukrainian("no more than 40 queues"), "черги: не більше 40");
+        assert_eq!(ukrainian("no more than 40 queues"), "перевищено ліміт (черги): не більше 40");
         assert_eq!(ukrainian("queues"), "queues");
     }
 
@@ -257,7 +257,7 @@ mod tests {
             Language::Ukrainian.within(|| received(text)),
             "за 1,5 с не відповів жоден вузол: kyiv:7400: зв’язок із лідером обірвався: помилка \
              зв’язку: something new; lviv:7400: цей вузол не лідер або щойно ним став; спробуйте ще \
-             раз за мить; odesa:7400: немає відповіді вчасно"
+             раз за мить; odesa:7400: немає відповіді: час очікування минув"
         );
     }
 
@@ -267,8 +267,8 @@ mod tests {
                     it is cut short; ask another node, or this one again in a minute";
         assert_eq!(
             Language::Ukrainian.within(|| received(text)),
-            "kyiv:7400: не вдається прочитати записи цього вузла: records/1.seg пошкоджено: він \
-             обривається; запитайте інший вузол або цей за хвилину"
+            "kyiv:7400: не вдається прочитати записи цього вузла: records/1.seg пошкоджено: файл \
+             обрізано; запитайте інший вузол або цей за хвилину"
         );
     }
 
@@ -277,7 +277,7 @@ mod tests {
         let all = [
             ("unknown field `назва`, expected `name`", "«unknown field `назва`, expected `name`»"),
             ("line 3: invalid type: string \"Львів\"", "рядок 3: «invalid type: string \"Львів\"»"),
-            ("no answer in time", "немає відповіді вчасно"),
+            ("no response before the timeout", "немає відповіді: час очікування минув"),
             ("line 3: \"5\" — не тривалість", "рядок 3: \"5\" — не тривалість"),
             ("/srv/node", "/srv/node"),
         ];
@@ -290,8 +290,8 @@ mod tests {
     #[test]
     fn kind_and_count_select_grammatical_form() {
         let russian = |text| Language::Russian.within(|| received(text).into_owned());
-        assert_eq!(russian("there is no queue lost"), "очереди lost нет");
-        assert_eq!(russian("there is no SSH key 5f2b"), "ключа SSH 5f2b нет");
+        assert_eq!(russian("there is no queue lost"), "очередь lost не найдена");
+        assert_eq!(russian("there is no SSH key 5f2b"), "ключ SSH 5f2b не найден");
         assert_eq!(russian("node 3 is 21 entries behind"), "узел 3 отстаёт на 21 запись");
     }
 }

@@ -91,9 +91,12 @@ mod tests {
         let ukrainian = Language::Ukrainian.within(|| told(code, words, &values));
         assert!(ukrainian.contains("c1 is named twice"), "{ukrainian}");
         assert!(!ukrainian.contains("attribute"), "{ukrainian}");
-        assert_eq!(Language::English.within(|| told(code, words, &values)), words);
+        assert_eq!(
+            Language::English.within(|| told(code, words, &values)),
+            "attribute c1 is named twice is listed more than once"
+        );
         let why = Rejection::Unknown { kind: "queue", id: "here".into() };
-        assert_eq!(Language::Russian.within(|| rejection(&why)), "очереди here нет");
+        assert_eq!(Language::Russian.within(|| rejection(&why)), "очередь here не найдена");
     }
 
     #[test]
@@ -101,7 +104,7 @@ mod tests {
         // Without the code, this would match `there is no {path} here`.
         let (code, words) = ("unknown", "there is no queue here");
         assert_eq!(rejection_values(code, words), [("kind", "queue"), ("id", "here")]);
-        assert_eq!(Language::Russian.within(|| told(code, words, &[])), "очереди here нет");
+        assert_eq!(Language::Russian.within(|| told(code, words, &[])), "очередь here не найдена");
         let (code, words) = ("named-twice", "attribute account number is named twice");
         assert_eq!(
             rejection_values(code, words),
@@ -114,11 +117,14 @@ mod tests {
         let nested = "the leader stays: node 3 is 21 entries behind";
         assert_eq!(
             Language::Ukrainian.within(|| told("leader-stays", nested, &[])),
-            "лідер лишається: вузол 3 відстає на 21 запис"
+            "лідерство не передано: вузол 3 відстає на 21 запис"
         );
         let other = "no answer in time";
         assert!(rejection_values(code, other).is_empty());
-        assert_eq!(Language::Ukrainian.within(|| told(code, other, &[])), "немає відповіді вчасно");
+        assert_eq!(
+            Language::Ukrainian.within(|| told(code, other, &[])),
+            "немає відповіді: час очікування минув"
+        );
     }
 
     #[test]

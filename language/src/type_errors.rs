@@ -44,11 +44,11 @@ mod tests {
         for (message, reworded) in [
             (
                 "invalid value: integer `300`, expected u8",
-                "expected a whole number from 0 to 255, found 300",
+                "expected an integer from 0 to 255, found 300",
             ),
             (
                 "invalid type: string \"5\", expected u64\n",
-                "expected a whole number, 0 or more, found \"5\"",
+                "expected a non-negative integer, found \"5\"",
             ),
             ("invalid type: sequence, expected struct Written", "expected a TOML table, found […]"),
             ("unknown field `a`, expected `b`", "unknown field `a`, expected `b`"),

@@ -298,7 +298,7 @@ mod tests {
         }
         // A view-specific binding shadows a global one, which is then omitted from the hints.
         let plan = View::for_plan(vec!["site".into(), "drain".into(), "lviv".into()]);
-        for (view, key, name) in [(plan, 'E', "carry out"), (View::Timeline, 't', "now")] {
+        for (view, key, name) in [(plan, 'E', "execute"), (View::Timeline, 't', "now")] {
             let keys = bindings_for(&view).filter(|it| it.keys_on(&view).any(|it| it == Char(key)));
             assert_eq!(keys.map(|it| it.name).collect::<Vec<_>>(), [name]);
         }

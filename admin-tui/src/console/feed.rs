@@ -400,7 +400,7 @@ mod tests {
             assert!(are_left_in_time(&shortest), "{shortest:?}");
             for (silent, other) in [(&first, &second), (&second, &first)] {
                 let (silent, other) = (silent.address, other.address);
-                let note = format!("{silent} was silent, so {other} was asked");
+                let note = format!("{silent} did not respond; tried {other}");
                 assert!(notes.contains(&note), "{notes:?}");
             }
         });
@@ -468,7 +468,7 @@ mod tests {
             let Ok(Some(Message::Silent { why, bars: false })) = message else {
                 panic!("the node is gone")
             };
-            assert!(why.starts_with("log in at another machine ("), "{why}");
+            assert!(why.starts_with("log in on another machine ("), "{why}");
         });
     }
 }

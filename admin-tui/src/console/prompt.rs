@@ -223,27 +223,27 @@ mod tests {
         assert!(matches!(parse("quorumcall elevate 15m works"), Ok(PromptLine::Elevate(..))));
         let Ok(PromptLine::Find(words)) = parse("find Мар'яна") else { panic!() };
         assert_eq!(words, ["find", "Мар'яна"]);
-        assert!(parse("quorumcall").is_err_and(|error| error.contains("write a command")));
+        assert!(parse("quorumcall").is_err_and(|error| error.contains("enter a command")));
         assert!(parse("quorumcall-node check").is_err());
     }
 
     #[test]
     fn invalid_lines_report_their_error() {
         for (line, says) in [
-            ("", "write a command"),
-            ("site drain 'lviv", "a quote is not closed"),
+            ("", "enter a command"),
+            ("site drain 'lviv", "unclosed quote"),
             ("site drian lviv", "drain"),
             ("site drain", "SITE"),
-            ("demo", "for the shell"),
-            ("--timeout 5s bench", "for the shell"),
-            ("-o json context use staging", "for the shell"),
-            ("snapshot restore", "for the shell"),
-            ("import asterisk queues.conf", "for the shell"),
-            ("gateway run", "for the shell"),
-            ("node run --data here", "for the shell"),
+            ("demo", "only in a shell"),
+            ("--timeout 5s bench", "only in a shell"),
+            ("-o json context use staging", "only in a shell"),
+            ("snapshot restore", "only in a shell"),
+            ("import asterisk queues.conf", "only in a shell"),
+            ("gateway run", "only in a shell"),
+            ("node run --data here", "only in a shell"),
             ("site drain lviv --context staging", "one cluster"),
-            ("site drain lviv --yes --reason works", "leave --yes out"),
-            ("cluster status --watch", "by itself"),
+            ("site drain lviv --yes --reason works", "omit --yes"),
+            ("cluster status --watch", "refreshes automatically"),
             ("explain", "explain CODE"),
             ("theme", "theme light"),
             ("theme pink", "theme light"),

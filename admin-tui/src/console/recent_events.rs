@@ -102,7 +102,7 @@ mod tests {
         let alarm = || "node-silent:4".to_owned();
         let raised = stored::event::AlarmRaised {
             alarm: alarm(),
-            text: "node 4 at lviv does not answer".into(),
+            text: "node 4 at lviv is unreachable".into(),
             critical: false,
         };
         let past = |at_ms: u64, event| api::PastEvent {
@@ -113,7 +113,7 @@ mod tests {
         let mut recent = RecentEvents::default();
         recent.take(60_000, Some(vec![past(50_000, Event::AlarmRaised(raised))]));
         recent.take(180_000, Some(vec![past(170_000, Event::AlarmCleared(alarm()))]));
-        assert_eq!(recent.events[0].what, "over: node 4 at lviv does not answer");
+        assert_eq!(recent.events[0].what, "cleared: node 4 at lviv is unreachable");
     }
 
     #[test]
@@ -138,8 +138,8 @@ mod tests {
             ..Default::default()
         });
         let loss = [
-            raised("node-silent:3", "node 3 at lviv does not answer"),
-            raised("node-silent:1", "node 1 at kyiv does not answer"),
+            raised("node-silent:3", "node 3 at lviv is unreachable"),
+            raised("node-silent:1", "node 1 at kyiv is unreachable"),
             site(State::Suspect(Suspect {})),
             raised("site-silent:lviv", silent),
             Event::AlarmCleared("node-silent:3".into()),
@@ -162,11 +162,11 @@ mod tests {
         let mut recent = RecentEvents::default();
         recent.take(70_000, Some(events));
         let mut expected = vec![
-            "over: node 1 at kyiv does not answer",
+            "cleared: node 1 at kyiv is unreachable",
             "lviv is lost",
-            "lviv does not answer",
-            "node 1 at kyiv does not answer",
-            "node 3 at lviv does not answer",
+            "lviv not responding",
+            "node 1 at kyiv is unreachable",
+            "node 3 at lviv is unreachable",
         ];
         assert_eq!(told(&recent), expected);
 
@@ -195,8 +195,8 @@ mod tests {
         let mut recent = RecentEvents::default();
         recent.take(70_000, Some((0..).zip(events).map(past).collect()));
         let told: Vec<_> = recent.events.iter().map(|event| &*event.what).collect();
-        let silent = "no node of lviv answers: its agents get no new offers";
-        assert_eq!(told, ["lviv answers again", silent, "lviv is drained"]);
+        let silent = "all nodes at lviv are unreachable: its agents receive no new offers";
+        assert_eq!(told, ["lviv is reachable", silent, "lviv is drained"]);
     }
 
     #[test]

@@ -47,7 +47,7 @@ fn http_needs_no_asterisk_but_requires_tls_off_loopback() {
     assert_eq!(tls.map(|tls| tls.key), Some(folder.path().join("k.pem")));
     for (http, words) in [
         ("listen = \"0.0.0.0:80\"", "certificate"),
-        ("listen = \"127.0.0.1:80\"\nkey = \"k.pem\"", "go together"),
+        ("listen = \"127.0.0.1:80\"\nkey = \"k.pem\"", "must be set together"),
         ("listen = \"localhost\"", "127.0.0.1:8080"),
     ] {
         let error = load(http).err().expect("it is refused");
@@ -104,16 +104,16 @@ fn values_are_checked_as_in_centre_toml() {
         ("[numbers]\ncountry = \"UA\"", "country code"),
         ("[numbers]\ncountry = \"380\"\narea = \"044\"", "not 044"),
         ("[numbers]\ncountry = \"380\"\nlocal_digits = 16", "local_digits"),
-        ("[numbers]\ncountry = \"380\"\nlocal_digits = \"7\"", "a whole number"),
-        ("[numbers]\narea = \"44\"", "needs `country`"),
+        ("[numbers]\ncountry = \"380\"\nlocal_digits = \"7\"", "an integer"),
+        ("[numbers]\narea = \"44\"", "requires `country`"),
         ("[numbers.sites.berlin]\ncountry = \"0049\"", "numbers.sites.berlin"),
-        ("[numbers.sites.a]\ncountry = \"49\"\nsites = { b = {} }", "no sites of its own"),
+        ("[numbers.sites.a]\ncountry = \"49\"\nsites = { b = {} }", "cannot contain nested sites"),
         ("[numbers.sites.Berlin]\ncountry = \"49\"", "not a site id"),
         ("[phones.sites]\n\"київ\" = \"PJSIP/{phone}\"", "\"київ\" is not a site id"),
         ("[queues]\n600 = \"Support\"", "not a queue id"),
         ("[queues]\nsupport = \"600\"", "cannot be dialled"),
         ("[breaks]\nlunch = \"1\"", "cannot be dialled"),
-        ("[phones]\nring_for = \"500ms\"", "whole seconds"),
+        ("[phones]\nring_for = \"500ms\"", "a whole number of seconds"),
     ] {
         let error = load(&format!("{head}{text}")).err().expect(text);
         assert!(error.contains(words), "{error}");

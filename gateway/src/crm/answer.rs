@@ -188,15 +188,15 @@ mod tests {
     #[test]
     fn invalid_parts_are_skipped_and_reported() {
         for (answer, fault) in [
-            (json!([]), "no JSON object"),
+            (json!([]), "not a JSON object"),
             (json!({ "priority": 10 }), "priority is 10"),
-            (json!({ "priority": "high" }), "no whole number"),
+            (json!({ "priority": "high" }), "must be integers"),
             (json!({ "preferred_agent": "Anna B." }), "agent"),
             (json!({ "preferred_agent": 7 }), "preferred_agent"),
             (json!({ "skills": { "english": 11 } }), "skill level is 11"),
-            (json!({ "skills": ["a", "b", "c", "d", "e", "f", "g", "h"] }), "no more than 8"),
+            (json!({ "skills": ["a", "b", "c", "d", "e", "f", "g", "h"] }), "at most 8"),
             (json!({ "attributes": { "from": "112" } }), "from"),
-            (json!({ "attributes": { "orders": [] } }), "is a text"),
+            (json!({ "attributes": { "orders": [] } }), "must be strings"),
             (json!({ "attributes": { "callback": "by mail" } }), "callback"),
             (json!({ "attributes": { "note": "x".repeat(4_096) } }), "4,096 bytes"),
             (json!({ "attributes": { "": "x" } }), "attributes"),

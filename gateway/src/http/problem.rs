@@ -254,7 +254,7 @@ mod tests {
     fn unavailable_problem_mentions_partition_on_island() {
         let problem = Problem::unavailable().on_island("kyiv");
         assert_eq!(problem.status, StatusCode::SERVICE_UNAVAILABLE);
-        assert!(problem.detail.contains("nothing was done. kyiv is cut off"), "{problem:?}");
+        assert!(problem.detail.contains("nothing was done. kyiv is partitioned"), "{problem:?}");
         assert_eq!(Problem::not_found("gone").on_island("kyiv"), Problem::not_found("gone"));
     }
 

@@ -132,7 +132,7 @@ mod tests {
         tell(&calls, "phone-17.0", Event::Connected(connected));
         assert_eq!(
             said(&calls),
-            ["call 1: waits in the queue sales", "call 1: Olena in Lviv answered after 2.3 s"]
+            ["call 1: waiting in queue sales", "call 1: answered by Olena at Lviv after 2.3 s"]
         );
         let record = ContactRecord { answered_ms: Some(1), talk_ms: 61_000, ..Default::default() };
         tell(&calls, "phone-17.0", Event::Closed(record));
@@ -142,9 +142,9 @@ mod tests {
         assert_eq!(
             said(&calls),
             [
-                "call 1: over after 61.0 s",
-                "call 2: waits in the queue sales",
-                "call 2: over after 1.0 s, before anybody answered",
+                "call 1: ended after 61.0 s",
+                "call 2: waiting in queue sales",
+                "call 2: ended unanswered after 1.0 s",
             ]
         );
     }

@@ -237,13 +237,13 @@ mod tests {
     #[test]
     fn impossible_schedule_is_rejected() {
         for (line, why) in [
-            ("--kill odesa@10s", "there is no city odesa"),
-            ("--kill lviv@30s", "it is over already"),
+            ("--kill odesa@10s", "unknown site odesa"),
+            ("--kill lviv@30s", "the demo will have ended"),
             ("--kill lviv@1s --kill lviv@2s", "killed twice"),
             ("--restore lviv@2s", "before it is killed"),
             ("--kill lviv@3s --restore lviv@2s", "before it is killed"),
-            ("--cut-off odesa@1s", "there is no city odesa"),
-            ("--kill lviv@3s --cut-off kyiv@4s", "while another city is out"),
+            ("--cut-off odesa@1s", "unknown site odesa"),
+            ("--kill lviv@3s --cut-off kyiv@4s", "while another site is down"),
         ] {
             let refused = try_schedule(line).expect_err(line);
             assert!(refused.contains(why), "{line}: {refused}");

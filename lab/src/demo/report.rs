@@ -504,8 +504,8 @@ mod tests {
         });
         assert_eq!(json, expected);
         let table = report.table();
-        assert!(table.contains("lviv was killed with the leader at 10.001 s"), "{table}");
-        assert!(table.contains("gave back 31 calls that were over and 6 others"), "{table}");
+        assert!(table.contains("lviv, the leader's site, was killed at 10.001 s"), "{table}");
+        assert!(table.contains("merged 31 finished and 6 live calls"), "{table}");
         assert!(table.contains("50.0 %") && table.contains("same state: ab"), "{table}");
     }
 

@@ -285,15 +285,15 @@ mod tests {
     fn summary_sentence_reports_problems() {
         let good = Facts { waited: 12, talked: 6, ..Facts::default() };
         for (facts, words) in [
-            (good, "12 waited: all kept their places. 6 conversations go on. 0 lost."),
+            (good, "12 waiting: all positions kept. 6 conversations continue. 0 lost."),
             (
                 Facts { waited: 1, talked: 1, ..good },
-                "1 waited, and kept the place. 1 conversation goes on. 0 lost.",
+                "1 waiting: position kept. 1 conversation continues. 0 lost.",
             ),
-            (Facts { waited: 0, ..good }, "Nobody waited. 6 conversations go on. 0 lost."),
+            (Facts { waited: 0, ..good }, "The queue was empty. 6 conversations continue. 0 lost."),
             (
                 Facts { misplaced: 2, cut: 1, lost: 3, ..good },
-                "12 waited. PLACES LOST: 2. 6 talked. CUT OFF: 1. 3 LOST.",
+                "12 waiting. POSITIONS LOST: 2. 6 talking. DROPPED: 1. 3 LOST.",
             ),
         ] {
             assert_eq!(facts.words(), words);

@@ -137,8 +137,8 @@ mod tests {
     #[test]
     fn what_cannot_be_meant_is_a_wrong_use() {
         for (args, part) in [
-            (&["f", "--speed", "0"][..], "a whole number from 1"),
-            (&["f", "--speed", "fast"], "a whole number from 1"),
+            (&["f", "--speed", "0"][..], "a whole number of at least 1"),
+            (&["f", "--speed", "fast"], "a whole number of at least 1"),
             (&["f", "--cities", "Kyiv"], "not a site id"),
             (&["f", "--cities", ""], "not a site id"),
             (&["f", "--cities", "a,,b"], "not a site id"),

@@ -206,7 +206,7 @@ mod tests {
         for other in [LOG, CALL_LOG] {
             let failure = read(&[CALL_LOG.as_bytes(), other.as_bytes()]).expect_err("two logs");
             assert_eq!(failure.code, ErrorCode::NotACallLog);
-            assert!(failure.why.contains("it is none"), "{}", failure.why);
+            assert!(failure.why.contains("this is not one"), "{}", failure.why);
         }
     }
 
@@ -215,9 +215,9 @@ mod tests {
         let whole = gzip(LOG);
         let failure = read(&[&whole[..whole.len() / 2]]).expect_err("cut off");
         assert_eq!(failure.code, ErrorCode::FileUnreadable);
-        assert!(failure.why.contains("damaged or cut off"), "{}", failure.why);
+        assert!(failure.why.contains("corrupt or truncated"), "{}", failure.why);
         let failure = read(&[b"BZh91AY&SY"]).expect_err("another compression");
-        assert_eq!(failure.why, "it is compressed with bzip2, not a table of text");
+        assert_eq!(failure.why, "it is compressed with bzip2, not a text table");
         let failure = read(&[b"1797752060|NONE|NONE|NONE|QUEUESTART|\n"]).expect_err("no calls");
         assert_eq!(failure.code, ErrorCode::NoCalls);
         let paths = vec![PathBuf::from("queue_log"); FILES_MAX + 1];

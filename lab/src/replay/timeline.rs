@@ -299,7 +299,7 @@ mod tests {
         );
         assert_eq!(
             reason(true, SiteChoice::Local, Strategy::LeastOccupied, 412_500),
-            "preferred, step 1, grade 2, own site, least occupied, 41.25 %"
+            "preferred, step 1, grade 2, local site, least occupied, 41.25 %"
         );
     }
 
@@ -307,11 +307,11 @@ mod tests {
     fn events_have_readable_descriptions() {
         let agent = AgentId::new("anna").expect("a slug");
         let ended = ContactEvent::OfferEnded { token: OfferToken(7), agent, end: OfferEnd::Rona };
-        assert_eq!(describe(&ended), "no longer with anna: rang in vain");
+        assert_eq!(describe(&ended), "released from anna: missed (RONA)");
         let moved = ContactEvent::PlaceChanged { from: 90_000, to: 60_000, step: 1 };
-        assert_eq!(describe(&moved), "moved up by 30 s on reaching step 2");
+        assert_eq!(describe(&moved), "gained a head start of 30 s at step 2");
         let cause = Some(OverflowCause::WaitedTooLong);
         let callback = ContactEvent::BecameCallback { cause };
-        assert_eq!(describe(&callback), "will be called back: it waited too long");
+        assert_eq!(describe(&callback), "converted to a callback: maximum wait exceeded");
     }
 }

@@ -75,7 +75,7 @@ const UNSEEN: [&str; 5] = [
 ];
 /// Error texts that are never printed: the headings of findings.
 const UNPRINTED: [&str; 3] =
-    ["records are missing", "the log cannot be applied", "the node's certificate runs out soon"];
+    ["records are missing", "the log cannot be replayed", "the node's certificate expires soon"];
 
 /// Collects the sources under a directory by path, excluding tests.
 fn sources(folder: &Path, found: &mut BTreeMap<String, String>) {

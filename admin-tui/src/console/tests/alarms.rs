@@ -23,14 +23,14 @@ fn alarm_shows_meaning_action_and_owner() {
     let mut session = Session::begun();
     session.press("7");
     for words in [
-        "No node there answers. Callers keep their places",
+        "All nodes at the site are unreachable. Callers keep their queue positions",
         "\nd  site show lviv\n",
         "\na  petro, for 50s: the carrier looks for the break\n",
     ] {
         assert!(session.shows(words), "{words}: {}", session.text());
     }
     session.press("j");
-    for words in ["Too few customers are answered in time", "\na  nobody has it yet\n"] {
+    for words in ["The service level is below target", "\na  not acknowledged\n"] {
         assert!(session.shows(words), "{words}: {}", session.text());
     }
     // No agent of the queue is on a break, so the operator must choose others to move in.
@@ -45,8 +45,8 @@ fn alarm_shows_meaning_action_and_owner() {
 fn selected_wallboard_alarm_shows_action_and_meaning() {
     let mut session = Session::begun();
     for (keys, advice) in [
-        ("g", "d site show lviv  No node there answers. Callers keep their places"),
-        ("j", "d agent ready --queue billing --presence not-ready  Too few customers are answered"),
+        ("g", "d site show lviv  All nodes at the site are unreachable. Callers keep"),
+        ("j", "d agent ready --queue billing --presence not-ready  The service level is below"),
     ] {
         assert!(!session.shows(advice), "{}", session.text());
         session.press(keys);
@@ -66,7 +66,7 @@ fn drilled_site_alarm_points_to_drill() {
     let mut session = Session::begun();
     session.press("7");
     session.tell(sample::drilled());
-    for words in ["A drill keeps the city out on purpose.", "\nd  drill show 3\n"] {
+    for words in ["The site is down for a drill.", "\nd  drill show 3\n"] {
         assert!(session.shows(words), "{words}: {}", session.text());
     }
     let mut over = sample::drilled();
@@ -81,9 +81,11 @@ fn alarms_are_usable_on_smallest_screen() {
     let mut session = Session::new(LOOK, (40, 10));
     session.tell(sample::answer());
     session.press("7");
-    for words in
-        ["lviv is lost: nobody", "\nd  site show lviv\n", "\na  petro, for 50s: the carrier"]
-    {
+    for words in [
+        "site lviv is down: no contacts",
+        "\nd  site show lviv\n",
+        "\na  petro, for 50s: the carrier",
+    ] {
         assert!(session.shows(words), "{words}: {}", session.text());
     }
     session.press("a");
@@ -101,7 +103,7 @@ fn long_meaning_leaves_room_for_action_and_owner() {
     let mut session = Session::new(LOOK, (40, 30));
     session.tell(answer);
     session.press("7");
-    for words in ["\nThe city is cut off", "\nd  site show lviv\n", "\na  petro, for 50s"] {
+    for words in ["\nThe site is partitioned", "\nd  site show lviv\n", "\na  petro, for 50s"] {
         assert!(session.shows(words), "{words}: {}", session.text());
     }
 }
@@ -111,12 +113,12 @@ fn relocated_agents_of_lost_site_are_not_unreachable() {
     let mut session = Session::new(LOOK, (80, 24));
     let mut answer = sample::answer();
     session.tell(answer.clone());
-    assert!(session.shows("20 agents there are unreachable"), "{}", session.text());
+    assert!(session.shows("20 agents are unreachable"), "{}", session.text());
     let sites = &mut answer.cluster.as_mut().expect("a cluster").sites;
     sites[2].agents = Some(api::AgentCounts::default());
     session.tell(answer);
-    let words = "lviv was lost 57s ago: nobody is offered anything there";
-    assert!(session.shows(words) && !session.shows("agents there"), "{}", session.text());
+    let words = "lviv went down 57s ago: no contacts are routed there";
+    assert!(session.shows(words) && !session.shows("agents are unreachable"), "{}", session.text());
 }
 
 #[test]
@@ -128,7 +130,7 @@ fn planned_shutdown_is_not_critical() {
         answer.cluster.as_mut().expect("a cluster").sites[2].engaged = engaged;
         let mut session = Session::new(LOOK, (80, 24));
         session.tell(answer.clone());
-        for words in ["cities", "lost"] {
+        for words in ["sites", "lost"] {
             let words = format!("{symbol} {words}");
             assert!(session.shows(&words), "{words}: {}", session.text());
         }
@@ -160,7 +162,7 @@ fn closed_queue_shows_reopening_time_and_treatment() {
     let mut session = Session::new(LOOK, (80, 24));
     let mut answer = calm();
     session.tell(answer.clone());
-    let words = "no alarms; vip is closed: new contacts are TURNED AWAY";
+    let words = "no alarms; vip is closed: new contacts are REJECTED";
     assert!(session.shows(words), "{}", session.text());
     let row = |session: &Session| {
         let text = session.text();
@@ -190,12 +192,12 @@ fn nothing_is_shown_as_healthy_while_disconnected() {
     for size in [(40, 10), (80, 24), (200, 50)] {
         let mut session = Session::new(LOOK, size);
         session.tell(calm());
-        assert!(session.shows("● cities") && session.shows("3 of 3"), "{}", session.text());
-        let why = "kyiv:7400: no answer in time".into();
+        assert!(session.shows("● sites") && session.shows("3 of 3"), "{}", session.text());
+        let why = "kyiv:7400: no response before the timeout".into();
         session.happens(Message::Silent { why, bars: false });
-        assert!(!session.shows("no alarms") && !session.shows("● cities"), "{}", session.text());
+        assert!(!session.shows("no alarms") && !session.shows("● sites"), "{}", session.text());
         assert!(!session.text().contains("  3 of 3"), "{}", session.text());
         session.press("7");
-        assert!(session.shows("what is wrong now is not known"), "{}", session.text());
+        assert!(session.shows("alarm status is unknown"), "{}", session.text());
     }
 }

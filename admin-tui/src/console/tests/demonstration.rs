@@ -13,7 +13,7 @@ use crate::console::update::{Effect, Message};
 use crate::console::views::View;
 use crate::failure::{ErrorCode, Failure};
 
-const WORDS: &str = "12 waited: all kept their places. 6 conversations go on. 0 lost.";
+const WORDS: &str = "12 waiting: all positions kept. 6 conversations continue. 0 lost.";
 
 /// Returns a demo session with all sites in service.
 fn demonstration() -> Session {
@@ -56,36 +56,36 @@ fn k_kills_site_in_demo_only() {
     real.tell(sample::answer());
     real.press("K");
     assert_eq!(real.loses(), 0);
-    assert!(!real.shows("lose a city"), "{}", real.text());
+    assert!(!real.shows("kill a site"), "{}", real.text());
     real.press("?");
-    assert!(!real.shows("Kills the nodes"), "{}", real.text());
+    assert!(!real.shows("Kill the nodes"), "{}", real.text());
 
     let mut session = demonstration();
-    let (first, last) = ("New here?  K: lose a city", "\nK lose a city");
+    let (first, last) = ("New here?  K: kill a site", "\nK kill a site");
     assert!(session.shows(first) && session.shows(last), "{}", session.text());
     session.press("K");
     assert_eq!(session.loses(), 1);
     session.happens(story(1, WORDS, false));
     session.press("K");
     assert_eq!(session.loses(), 1, "one city at a time");
-    assert!(session.shows("lviv is still out"), "{}", session.text());
+    assert!(session.shows("lviv is still down"), "{}", session.text());
     session.happens(story(1, WORDS, true));
     session.press("K");
     assert_eq!(session.loses(), 2);
     session.press("?");
-    assert!(session.shows("Kills the nodes"), "{}", session.text());
+    assert!(session.shows("Kill the nodes"), "{}", session.text());
 
     // A site is already lost for another reason.
     session.tell(sample::answer());
     session.press("K");
     assert_eq!(session.loses(), 2);
-    assert!(session.shows("lviv is still out"), "{}", session.text());
+    assert!(session.shows("lviv is still down"), "{}", session.text());
 }
 
 #[test]
 fn c_partitions_site_unless_one_is_out() {
     let mut session = demonstration();
-    assert!(session.shows("C cut a city off"), "{}", session.text());
+    assert!(session.shows("C partition site"), "{}", session.text());
     let cut_off = |session: &Session| {
         session.effects.iter().filter(|e| matches!(e, Effect::Lose(DemoFault::CutOff))).count()
     };
@@ -122,13 +122,13 @@ fn failover_view_opens_automatically_below_narration() {
     };
     session.wait(Duration::from_secs(2));
     session.answer_loss(Ok(course(60_000)));
-    assert!(!session.shows("lviv is not heard of"), "{}", session.text());
+    assert!(!session.shows("lviv is unreachable"), "{}", session.text());
     session.wait(Duration::from_secs(2));
     session.answer_loss(Ok(course(100)));
     session.happens(story(1, WORDS, false));
     let text = session.text();
     let line = |words: &str| text.lines().position(|line| line.contains(words));
-    assert!(line(WORDS).is_some() && line(WORDS) < line("lviv is not heard of"), "{text}");
+    assert!(line(WORDS).is_some() && line(WORDS) < line("lviv is unreachable"), "{text}");
 
     // The view opens only once, and never while the user is typing.
     session.press("1");
@@ -140,7 +140,7 @@ fn failover_view_opens_automatically_below_narration() {
 
 #[test]
 fn failure_is_suggested_once_when_idle() {
-    const OFFER: &str = "Press K to lose a city";
+    const OFFER: &str = "Press K to kill a site";
     let mut session = demonstration();
     session.wait(Duration::from_secs(19));
     assert!(!session.shows(OFFER), "{}", session.text());

@@ -150,15 +150,15 @@ impl Desk {
     /// Moves six agents for two hours.
     fn move_six(&mut self) {
         self.press("Erush hour<enter>");
-        self.until("MAY CHANGE");
+        self.until("READ-WRITE");
         self.press("4");
         self.look();
         self.press("      mg<tab>2h<enter>");
         self.until("Move 6 agents to general for 2h?");
         self.press("y");
-        self.until("Enter: rush hour");
+        self.until("press Enter for: rush hour");
         self.press("<enter>");
-        self.until("in full");
+        self.until("v details");
         assert_eq!((self.moved(), self.reasons()), (6, vec!["rush hour".to_owned(); 6]));
         self.look();
     }
@@ -178,11 +178,11 @@ fn temporary_move_of_six_agents_reverts_with_one_key() {
     // With write access already granted, it takes 15 keys.
     assert_eq!(desk.session.keys, 26);
     desk.press("b");
-    desk.until("Move 6 agents back?");
+    desk.until("Move 6 agents back to their usual queues?");
     desk.press("y");
-    desk.until("Why?");
+    desk.until("Reason for the audit log");
     desk.press("<enter>");
-    desk.until("in full");
+    desk.until("v details");
     assert_eq!((desk.moved(), desk.session.keys), (0, 29));
 }
 
@@ -194,19 +194,19 @@ fn multi_command_action_is_one_row_and_one_undo() {
     desk.look();
     assert!(desk.session.shows("anna +5"), "{}", desk.session.text());
     desk.press("u");
-    desk.until("Move 6 agents back?");
+    desk.until("Move 6 agents back to their usual queues?");
     let line = "agent end-move anna chen dana ihor olha petro";
     assert!(desk.session.shows(line), "{}", desk.session.text());
     desk.press("<esc>");
-    desk.until("in full");
+    desk.until("v details");
     desk.press("8");
     assert!(desk.session.shows("  6 agents to "), "{}", desk.session.text());
     desk.press("u");
-    desk.until("Take 6 acts back?");
+    desk.until("Undo 6 changes?");
     desk.press("y");
-    desk.until("Why?");
+    desk.until("Reason for the audit log");
     desk.press("a mistake<enter>");
-    desk.until("in full");
+    desk.until("v details");
     assert_eq!(desk.moved(), 0);
 }
 
@@ -218,14 +218,14 @@ fn queue_closes_until_time_in_centre_zone() {
     let next = |desk: &Desk| kyiv.next(desk.node.inside().now(), evening).expect("a time");
     let before = next(&desk);
     desk.press("Ephones<enter>");
-    desk.until("MAY CHANGE");
+    desk.until("READ-WRITE");
     desk.press("3c18:00<enter>");
     desk.until("Close billing until ");
     assert!(desk.session.shows(" 18:00:00+0"), "{}", desk.session.text());
     desk.press("y");
-    desk.until("Why?");
+    desk.until("Reason for the audit log");
     desk.press("<enter>");
-    desk.until("in full");
+    desk.until("v details");
     assert_eq!(desk.session.keys, 18);
     let billing = QueueId::new("billing").expect("a slug");
     let closure = desk.node.inside().centre.queue(&billing).expect("there").closure;
@@ -255,20 +255,23 @@ fn unserved_queue_is_fixed_by_readying_agents() {
     desk.raise("queue-unserved:billing", &alarm::queue_unserved("billing"));
     desk.look();
     let text = desk.session.text();
-    assert!(text.contains("billing: 1 waiting, and nobody is there"), "{text}");
+    assert!(
+        text.contains("billing: 1 waiting and no agents on duty: set agents to ready"),
+        "{text}"
+    );
 
     desk.press("7");
     let line = "d  agent ready --queue billing --presence not-ready";
     assert!(desk.session.shows(line), "{}", desk.session.text());
     desk.press("d");
-    assert!(desk.session.shows("read-only: E asks"), "{}", desk.session.text());
+    assert!(desk.session.shows("read-only session: press E"), "{}", desk.session.text());
     desk.press("Enobody is there<enter>");
-    desk.until("Make 3 agents ready?");
+    desk.until("Set 3 agents to ready?");
     desk.press("y");
     // The reason defaults to that of the elevation.
-    desk.until("Enter: nobody is there");
+    desk.until("press Enter for: nobody is there");
     desk.press("<enter>");
-    desk.until("in full");
+    desk.until("v details");
     // With write access already granted, it takes four keys: 7, d, y and Enter.
     assert_eq!(desk.session.keys, 21);
 
@@ -305,9 +308,9 @@ fn alarm_is_taken_over_with_colleagues_note() {
     let text = desk.session.text();
     assert!(text.contains("a  taras, for ") && text.contains(": the carrier looks"), "{text}");
     desk.press("a");
-    desk.until("A note for the next shift");
+    desk.until("Note for the next shift");
     desk.press("found, mended by noon<enter>");
-    desk.until("in full");
+    desk.until("v details");
     assert_eq!(desk.session.keys, 24);
 
     desk.press("1");

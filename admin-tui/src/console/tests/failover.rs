@@ -148,15 +148,15 @@ fn drill_phases_update_live() {
     session.press("f");
     assert_eq!(session.model.breadcrumbs().len(), 2);
     assert!(session.line("first offer elsewhere").contains("not yet"));
-    assert!(session.line("another leader").contains("not yet"));
+    assert!(session.line("new leader").contains("not yet"));
     session.tell(with_drill(stored::Drill { suspect_ms: drill().suspect_ms, ..begun }));
-    assert!(session.line("lviv is not heard of").contains("520ms"));
-    assert!(!session.shows("another leader"), "somebody led all the time: {}", session.text());
+    assert!(session.line("lviv is unreachable").contains("520ms"));
+    assert!(!session.shows("new leader"), "somebody led all the time: {}", session.text());
     session.tell(with_drill(drill()));
     assert!(session.line("first offer elsewhere").contains("560ms  goal: city 800ms"));
-    assert!(session.line("node 1 leads (kyiv)").contains("nobody led for 460ms"));
-    assert!(session.line("lviv counts as lost").contains("3.4s  goal: 6s"));
-    assert!(session.line("the failure is over").contains("in 56s"));
+    assert!(session.line("node 1 is leader (kyiv)").contains("no leader for 460ms"));
+    assert!(session.line("lviv marked as lost").contains("3.4s  goal: 6s"));
+    assert!(session.line("failure ended").contains("in 56s"));
 }
 
 #[test]
@@ -165,15 +165,15 @@ fn backlog_clearance_is_shown_even_if_console_opened_later() {
     let mut session = Session::new(look, (120, 30));
     session.tell(board(10_000, 15_000));
     session.press("f");
-    assert!(session.line("all who waited").contains("not yet"));
+    assert!(session.line("backlog cleared").contains("not yet"));
     session.tell(board(20_000, 12_000));
-    let line = session.line("all who waited");
-    assert!(line.contains(" 20s ") && line.contains("as seen from here"), "{line}");
+    let line = session.line("backlog cleared");
+    assert!(line.contains(" 20s ") && line.contains("per this console"), "{line}");
 
     let mut late = Session::new(look, (120, 30));
     late.tell(board(60_000, 12_000));
     late.press("f");
-    assert!(late.line("all who waited").contains("before this console looked"));
+    assert!(late.line("backlog cleared").contains("before the console opened"));
     late.wait(std::time::Duration::from_secs(1));
     let asked = late.effects.iter().find_map(|effect| match effect {
         Effect::ReadBacklogCleared { moment_ms, until_ms } => {
@@ -184,8 +184,8 @@ fn backlog_clearance_is_shown_even_if_console_opened_later() {
     let (moment_ms, span_ms) = asked.expect("a question to the nodes");
     assert_eq!((moment_ms, span_ms), (drill().started_ms, 60_000));
     late.happens(Message::Served { moment_ms, served_ms: Some(moment_ms + 30_000) });
-    let line = late.line("all who waited");
-    assert!(line.contains(" 30s ") && line.contains("as nodes noted it"), "{line}");
+    let line = late.line("backlog cleared");
+    assert!(line.contains(" 30s ") && line.contains("per node records"), "{line}");
 }
 
 #[test]
@@ -232,7 +232,7 @@ fn finished_drill_can_be_reopened() {
     assert_eq!(session.asked_for().1, Loss::Drill(LAST_DRILL));
     session.answer_course(Course::of_drill(ended.clone(), Vec::new()));
     assert_eq!(session.model.view(), &View::Failover(Loss::Drill(3)));
-    assert!(session.shows("the drill is over, and went as it should"), "{}", session.text());
+    assert!(session.shows("drill finished with no deviations"), "{}", session.text());
 
     session.press("6");
     let number = session.effects.iter().find_map(|effect| match effect {
@@ -243,7 +243,7 @@ fn finished_drill_can_be_reopened() {
     let drills = Ok(vec![report]);
     session.happens(Message::Drills { number: number.expect("a question"), drills });
     session.tell(calm);
-    assert!(session.line("lviv: went as it should").contains("12m ago"), "{}", session.text());
+    assert!(session.line("lviv: no deviations").contains("12m ago"), "{}", session.text());
     // Running operations are listed above it.
     session.press("G<enter>");
     assert_eq!(session.model.view(), &View::Failover(Loss::Drill(3)));
@@ -277,24 +277,24 @@ fn site_lost_alarm_opens_failover_view() {
         (&View::Failover(loss.clone()), loss)
     );
     session.answer_course(sample::loss());
-    assert!(session.shows("lviv is lost: not in service for 1m"), "{}", session.text());
-    assert!(session.line("lviv counts as lost").contains("2.6s"));
-    assert!(session.line("first offer elsewhere").contains("another city led"));
+    assert!(session.shows("lviv is lost: out of service for 1m"), "{}", session.text());
+    assert!(session.line("lviv marked as lost").contains("2.6s"));
+    assert!(session.line("first offer elsewhere").contains("leader elsewhere"));
     assert!(session.line("lviv is back").contains("not yet"));
     // Billing's contacts arrived after the loss, or no snapshot has shown the backlog cleared yet.
-    assert!(session.line("all who waited").contains("not yet"));
-    assert!(!session.shows("r report") && !session.shows("end the drill"), "{}", session.text());
+    assert!(session.line("backlog cleared").contains("not yet"));
+    assert!(!session.shows("r report") && !session.shows("abort drill"), "{}", session.text());
     session.press("Y");
     let Some(Effect::Copy(text)) = session.effects.last() else { panic!("{:?}", session.effects) };
     assert!(text.starts_with("# loss of lviv\n"), "{text}");
-    assert!(text.contains("| lviv counts as lost | 2.6s | 2027-02-01 "), "{text}");
+    assert!(text.contains("| lviv marked as lost | 2.6s | 2027-02-01 "), "{text}");
 }
 
 #[test]
 fn copied_phases_omit_key_hints() {
     for (answer, remark, hint) in [
-        (with_drill(drill()), "on purpose, by petro: twice a year", "c ends it before"),
-        (sample::draining(), "by hand", "r in cities (2)"),
+        (with_drill(drill()), "simulated by petro: twice a year", "c to end early"),
+        (sample::draining(), "manual", "r in sites (2)"),
     ] {
         let mut session = Session::begun();
         session.tell(answer);
@@ -316,8 +316,8 @@ fn copied_phases_use_centre_time_zone() {
     session.tell(answer);
     session.press("fY");
     let Some(Effect::Copy(text)) = session.effects.last() else { panic!("{:?}", session.effects) };
-    assert!(text.contains("\n| PHASE | AFTER | TIME | REMARK |\n"), "{text}");
-    let lost = text.lines().find(|line| line.contains("counts as lost")).expect("a phase");
+    assert!(text.contains("\n| PHASE | AFTER | TIME | REMARKS |\n"), "{text}");
+    let lost = text.lines().find(|line| line.contains("marked as lost")).expect("a phase");
     assert!(lost.contains("+02 | "), "{text}");
 }
 
@@ -332,10 +332,10 @@ fn planned_failover_has_failover_view() {
         (&View::Failover(loss.clone()), loss)
     );
     // Data from the snapshot appears immediately.
-    assert!(session.shows("lviv is draining; 18 contacts and offers left there, 1 waits"));
-    assert!(session.line("no calls ring there").contains("in 9m"));
+    assert!(session.shows("lviv is draining; 18 contacts and offers left, 1 waiting"));
+    assert!(session.line("no pending offers").contains("in 9m"));
     assert!(session.line("lviv is drained").contains("not yet"));
-    assert!(!session.line("another city leads").contains("not yet"));
+    assert!(!session.line("leader elsewhere").contains("not yet"));
     let began_ms = sample::NOW_MS - 60_000;
     let (site, drained_ms) = ("lviv".into(), Some(began_ms + 45_000));
     session.answer_course(Course { site, began_ms, drained_ms, ..Course::default() });

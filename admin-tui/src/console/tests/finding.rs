@@ -169,12 +169,12 @@ fn a_report_of_contacts_is_filtered_and_its_rows_are_opened() {
 fn whoever_cannot_be_asked_is_no_empty_list() {
     let mut session = Session::begun();
     session.press("/0138<enter>");
-    assert!(session.shows("reading"), "{}", session.text());
+    assert!(session.shows("loading"), "{}", session.text());
     let node = node();
     node.inside().boards.cluster.as_mut().expect("a cluster").time_zone = "Mars/Base".into();
     session.ask(&node);
-    assert!(session.shows("no node tells it"), "{}", session.text());
-    assert!(session.shows("has a time zone that cannot be read"), "{}", session.text());
+    assert!(session.shows("no data from nodes"), "{}", session.text());
+    assert!(session.shows("contains an invalid time zone"), "{}", session.text());
 }
 
 #[test]
@@ -182,10 +182,10 @@ fn the_lines_of_a_text_are_filtered_below_the_names_of_its_columns() {
     let mut session = Session::begun();
     session.press(":report agents<enter>");
     let number = session.model.page.awaited.expect("a request");
-    let text = "FROM       AGENT  RANG IN VAIN\nall of it  anna   3\nall of it  ben    0\n".into();
+    let text = "FROM       AGENT  MISSED (RONA)\ntotal      anna   3\ntotal      ben    0\n".into();
     session.happens(Message::Read { number, text });
     session.press("/ben<enter>");
-    assert!(session.shows("RANG IN VAIN") && session.shows("ben    0"), "{}", session.text());
+    assert!(session.shows("MISSED (RONA)") && session.shows("ben    0"), "{}", session.text());
     assert!(!session.shows("anna   3"), "{}", session.text());
     session.press("<esc>");
     assert!(session.shows("anna   3"), "{}", session.text());

@@ -35,13 +35,13 @@ fn large_wallboard_requests_enough_agents() {
 #[test]
 fn wallboard_shows_who_carries_out_of_service_site() {
     let mut session = Session::begun();
-    let words = "contacts via lviv: 14 with agents in lviv, 3 in kyiv, 2 in dnipro, 1 waits";
+    let words = "contacts via lviv: 14 handled at lviv, 3 at kyiv, 2 at dnipro, 1 waiting";
     assert!(session.shows(words), "{}", session.text());
     let mut answer = sample::answer();
     let sites = &mut answer.cluster.as_mut().expect("a cluster").sites;
     sites[2].carried_by = Some(api::Carriers::default());
     session.tell(answer.clone());
-    assert!(session.shows("contacts via lviv: 1 waits"), "{}", session.text());
+    assert!(session.shows("contacts via lviv: 1 waiting"), "{}", session.text());
     // A node of an earlier release does not report where the contacts are handled.
     answer.cluster.as_mut().expect("a cluster").sites[2].carried_by = None;
     session.tell(answer);
@@ -52,14 +52,14 @@ fn wallboard_shows_who_carries_out_of_service_site() {
 fn lost_site_shows_duration_and_former_contacts() {
     let mut session = Session::new(LOOK, (80, 24));
     session.tell(sample::answer());
-    let alarm = "✖ lviv was lost 57s ago: 20 agents there are unreachable · petro, for 50s\n";
+    let alarm = "✖ lviv went down 57s ago: 20 agents are unreachable · petro, for 50s\n";
     assert!(session.shows(alarm), "{}", session.text());
     let text = session.text();
     let row = text.lines().find(|line| line.contains("✖ lost")).expect("a row");
     assert!(row.contains("  was 18  "), "{text}");
     // The smallest screen has no room for the time.
     session.happens(Message::Resized(40, 10));
-    assert!(session.shows("✖ lviv is lost: nobody"), "{}", session.text());
+    assert!(session.shows("✖ site lviv is down: no contacts"), "{}", session.text());
 }
 
 #[test]
@@ -135,7 +135,7 @@ fn lost_site_sorts_first_and_overflow_is_counted() {
     session.happens(happened());
     let text = session.text();
     let line = |what: &str| text.lines().position(|line| line.contains(what));
-    assert_eq!(line("2 CITY").map(|y| y + 1), line("✖ lost"), "{text}");
+    assert_eq!(line("2 SITE").map(|y| y + 1), line("✖ lost"), "{text}");
     assert!(text.contains("\n  6 more\n"), "{text}");
 }
 
@@ -148,7 +148,7 @@ fn degraded_site_sorts_before_healthy_sites() {
     (nodes[0].leads, nodes[0].heard_ms) = (false, Some(60_000));
     session.tell(answer);
     let text = session.text();
-    let rows = text.lines().skip_while(|line| !line.starts_with("2 CITY")).skip(1);
+    let rows = text.lines().skip_while(|line| !line.starts_with("2 SITE")).skip(1);
     let cities: Vec<_> = rows.filter_map(|row| row.split_whitespace().next()).take(3).collect();
     assert_eq!(cities, ["lviv", "kyiv", "dnipro"], "{text}");
     assert!(text.contains("1 of 2"), "{text}");
@@ -218,13 +218,13 @@ fn broken_link_is_visible_at_every_screen_size() {
     for size in [(40, 10), (80, 24), (130, 40), (200, 50)] {
         let mut session = Session::new(LOOK, size);
         session.tell(answer.clone());
-        assert!(session.shows("● cities"), "{}", session.text());
+        assert!(session.shows("● sites"), "{}", session.text());
         let mut answer = answer.clone();
         answer.cluster.as_mut().expect("a cluster").lines[1].round_trip_us = None;
         session.tell(answer);
-        assert!(session.shows("▲ cities"), "{}", session.text());
+        assert!(session.shows("▲ sites"), "{}", session.text());
         let has_room = size.0 == 200;
-        assert_eq!(session.shows("a line between them is broken"), has_room, "{}", session.text());
+        assert_eq!(session.shows("a link between sites is down"), has_room, "{}", session.text());
     }
 }
 
@@ -276,7 +276,7 @@ fn healthy_links_take_no_rows_from_sites() {
     session.tell(answer.clone());
     let cities = |session: &Session| {
         let text = session.text();
-        let rows = text.lines().skip_while(|line| !line.starts_with("2 CITY")).skip(1);
+        let rows = text.lines().skip_while(|line| !line.starts_with("2 SITE")).skip(1);
         rows.take_while(|line| line.contains(" active ")).count()
     };
     assert_eq!(cities(&session), 5, "{}", session.text());
@@ -372,9 +372,9 @@ fn wallboard_explains_wait_and_enter_lists_contacts() {
         |effect: &Effect| matches!(effect, Effect::ReadWaitReason(queue) if queue == "billing");
     assert!(session.effects.iter().any(read), "{:?}", session.effects);
     session.happens(Message::Reason(Some(sample::reason())));
-    let why = "why billing waits: 2 free without english, 20 unreachable in lviv, 33 busy";
+    let why = "billing wait reason: 2 idle lacking english, 20 unreachable at lviv, 33 busy";
     assert!(session.shows(why), "{}", session.text());
-    assert!(session.shows("Enter who waits in billing"), "{}", session.text());
+    assert!(session.shows("Enter waiting in billing"), "{}", session.text());
     session.press("<enter>");
     assert_eq!(session.model.view(), &View::Contacts("billing".into()));
     // The queue is now empty.
@@ -382,10 +382,10 @@ fn wallboard_explains_wait_and_enter_lists_contacts() {
     let mut answer = sample::answer();
     (answer.queues[0].waiting, answer.queues[0].stranded) = (0, 0);
     session.tell(answer);
-    assert!(!session.shows("why billing") && session.shows("who waits in vip"));
+    assert!(!session.shows("billing wait reason") && session.shows("waiting in vip"));
     // There is no room for lists, but the hint still fits.
     session.happens(Message::Resized(40, 10));
-    assert!(session.shows("Enter who waits in vip"), "{}", session.text());
+    assert!(session.shows("Enter waiting in vip"), "{}", session.text());
 }
 
 #[test]
@@ -437,7 +437,7 @@ fn layout_is_stable_as_alarms_and_numbers_change() {
         let mut session = Session::new(LOOK, size);
         let places = |session: &Session| {
             let text = session.text();
-            ["2 CITY", "3 QUEUE", "  support", "  vip"]
+            ["2 SITE", "3 QUEUE", "  support", "  vip"]
                 .map(|begins| text.lines().position(|line| line.starts_with(begins)).expect(begins))
         };
         let mut answer = sample::answer();
@@ -528,12 +528,12 @@ fn spare_room_shows_large_charts() {
     // Deliver the rows that the first snapshot lacked.
     session.tell(few());
     let text = session.text();
-    assert!(text.contains("with the target as a line"), "{text}");
+    assert!(text.contains("the line marks the target"), "{text}");
     // The columns shown at 130 cells are also shown at 200.
     for column in ["NAME", "ASA", "ABANDONED", "LAST 8 HOURS"] {
         assert!(text.contains(column), "{column}: {text}");
     }
-    assert!(!screen("1", (130, 40), LOOK).contains("with the target as a line"));
+    assert!(!screen("1", (130, 40), LOOK).contains("the line marks the target"));
 }
 
 #[test]
@@ -546,11 +546,14 @@ fn unserved_queue_sorts_first_and_alarm_counts_contacts() {
     (alarms[0].id, alarms[0].critical) = ("queue-unserved:support".into(), true);
     session.tell(answer);
     let text = session.text();
-    assert!(session.shows("✖ support: 2 waiting, and nobody is there: get agents ready"), "{text}");
+    assert!(
+        session.shows("✖ support: 2 waiting and no agents on duty: set agents to ready"),
+        "{text}"
+    );
     let line = |queue: &str| text.lines().position(|line| line.trim_start().starts_with(queue));
     assert!(line("support") < line("billing"), "{text}");
-    assert!(session.shows("✖ 3 ") && !session.shows("NOBODY SERVES"), "{text}");
+    assert!(session.shows("✖ 3 ") && !session.shows("NO AGENTS FOR"), "{text}");
     // The warning is visible in other views too.
     session.press("4");
-    assert!(session.shows("NOBODY SERVES support"), "{}", session.text());
+    assert!(session.shows("NO AGENTS FOR support"), "{}", session.text());
 }

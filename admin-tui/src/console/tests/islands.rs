@@ -53,7 +53,7 @@ fn possible_island_is_polled_and_shown_in_every_view() {
     session.wait(Duration::from_secs(2));
     assert_eq!(questions(&session), 1, "the answer is on its way");
     session.happens(Message::Islands(Islands { now: vec![island()], past: Vec::new() }));
-    assert!(session.shows("12 calls, 5 agents; 31 to hand back"), "{}", session.text());
+    assert!(session.shows("12 calls, 5 agents; 31 left to merge"), "{}", session.text());
     assert!(session.shows("▲ island"), "{}", session.text());
     session.wait(Duration::from_secs(2));
     assert_eq!(questions(&session), 2);
@@ -64,7 +64,7 @@ fn possible_island_is_polled_and_shown_in_every_view() {
         let text = session.text();
         text.lines().skip(2).any(|line| line.contains("lviv") && line.contains(words))
     };
-    assert!(row(&session, "31 to hand back"), "{}", session.text());
+    assert!(row(&session, "31 left to merge"), "{}", session.text());
     session.press("c");
     assert!(session.shows("node island end 3 --dry-run"), "{}", session.text());
     session.press("<esc>");
@@ -80,7 +80,7 @@ fn possible_island_is_polled_and_shown_in_every_view() {
         live: 2,
     };
     session.happens(Message::Islands(Islands { now: Vec::new(), past: vec![past] }));
-    assert!(row(&session, "handed back 31 calls"), "{}", session.text());
+    assert!(row(&session, "merged 31 calls"), "{}", session.text());
 }
 
 #[test]
@@ -91,5 +91,5 @@ fn island_view_warns_that_it_covers_one_site() {
     freshness.token = Some(api::Token { epoch: EPOCH, ..Default::default() });
     session.tell(answer);
     session.happens(Message::Islands(Islands { now: vec![island()], past: Vec::new() }));
-    assert!(session.shows("ONLY lviv: it is cut off"), "{}", session.text());
+    assert!(session.shows("lviv ONLY: partitioned"), "{}", session.text());
 }

@@ -64,14 +64,18 @@ fn manual_lists_exactly_the_console_keys() {
 fn session_is_read_only_until_elevated() {
     let mut session = Session::begun();
     session.press("7s");
-    assert!(session.shows("this session is read-only"), "{}", session.text());
+    assert!(session.shows("read-only session"), "{}", session.text());
     session.press("E");
-    assert!(session.shows("elevate 15m REASON: the right to change"), "{}", session.text());
+    assert!(
+        session.shows("elevate 15m REASON: request temporary write access"),
+        "{}",
+        session.text()
+    );
     session.press("storm in the west<enter>");
     assert!(matches!(session.effects.last(), Some(Effect::Elevate(..))), "{:?}", session.effects);
     assert!(session.shows("read-only"), "nobody said yes yet");
     session.elevate();
-    assert!(session.shows("MAY CHANGE 15m"), "{}", session.text());
+    assert!(session.shows("READ-WRITE 15m"), "{}", session.text());
     session.press("2d");
     assert_eq!(session.ran(), ["77: site drain dnipro"]);
 }
@@ -87,11 +91,11 @@ fn read_only_session_shows_plan_and_e_elevates() {
         });
         let (number, line) = read.expect("a question");
         assert_eq!(line, "site drain dnipro --dry-run");
-        assert!(session.shows("read-only: E asks for the right to carry out this plan"));
+        assert!(session.shows("read-only session: press E for write access to execute this plan"));
         session.happens(Message::Read { number, text: "plan: drain dnipro".into() });
         assert!(session.shows("plan: drain dnipro"), "{}", session.text());
         session.press("j");
-        assert!(session.shows("E carry out"), "{}", session.text());
+        assert!(session.shows("E execute"), "{}", session.text());
         session.press("Estorm<enter>");
         assert!(session.ran().is_empty(), "{:?}", session.effects);
         // After elevation, the command runs with a fresh plan and its prompt.
@@ -109,7 +113,7 @@ fn every_view_shows_escape_target_down_to_wallboard() {
     session.tell(sample::answer());
     for (keys, back) in [
         ("2", "Esc wallboard  ? help"),
-        ("<enter>", "Esc cities  ? help"),
+        ("<enter>", "Esc sites  ? help"),
         ("3/bil<enter>", "Esc all rows  ? help"),
         ("<esc>", "Esc wallboard  ? help"),
         ("t", "Esc queues  ? help"),
@@ -132,11 +136,11 @@ fn long_running_command_leaves_room_for_hints() {
     session.tell(sample::answer());
     session.elevate();
     session.press("2D");
-    assert!(session.shows("under way: drill run site-loss"), "{}", session.text());
+    assert!(session.shows("running: drill run site-loss"), "{}", session.text());
     session.wait(Duration::from_secs(6));
-    assert!(session.shows("1 under way 6  d drain"), "{}", session.text());
+    assert!(session.shows("1 running 6  d drain"), "{}", session.text());
     session.happens(Message::Said { task: 1, words: "drill 3: lviv is cut off".into() });
-    assert!(session.shows("under way: drill run site-loss"), "{}", session.text());
+    assert!(session.shows("running: drill run site-loss"), "{}", session.text());
 }
 
 #[test]
@@ -146,7 +150,7 @@ fn outcome_view_shows_progress_of_running_command() {
     session.press("2D");
     let refused = Failure {
         code: ErrorCode::NotConfirmed,
-        what: "nothing was changed".into(),
+        what: "no changes were made".into(),
         why: "the plan was not confirmed".into(),
         remedy: String::new(),
         request: None,
@@ -172,7 +176,7 @@ fn help_starts_with_current_view_and_row() {
     let text = session.text();
     let line = |at: usize| text.lines().nth(at).expect("a line");
     // Skip the header, the warning line and the breadcrumbs.
-    assert_eq!(line(3), "cities › kyiv", "{text}");
+    assert_eq!(line(3), "sites › kyiv", "{text}");
     assert!(line(4).contains("drain") && line(4).contains("`site drain kyiv`"), "{text}");
     session.press("<esc>1?");
     assert_eq!(session.text().lines().nth(3), Some("wallboard › billing"), "{}", session.text());
@@ -240,7 +244,7 @@ fn read_only_session_keys_change_nothing() {
             assert!(session.ran().is_empty(), "{}: {}", view.name(), action.name());
             let text = session.text();
             assert!(
-                text.contains("read-only: E asks"),
+                text.contains("read-only session: press E"),
                 "{}: {}: {text}",
                 view.name(),
                 action.name()
@@ -296,7 +300,7 @@ fn marked_agents_are_moved_together() {
     // After a failure, the rows are still marked.
     let refused = Failure {
         code: ErrorCode::NotConfirmed,
-        what: "nothing was changed".into(),
+        what: "no changes were made".into(),
         why: "the plan was not confirmed".into(),
         remedy: String::new(),
         request: None,
@@ -306,7 +310,7 @@ fn marked_agents_are_moved_together() {
     session.press("ms<tab>1h<enter>");
     session.happens(Message::Ended { task: 2, text: "done".into(), failure: None });
     // The marks stay for the next command, but do not apply once the cursor leaves them.
-    assert!(session.shows("2 marked before"), "{}", session.text());
+    assert!(session.shows("2 marked earlier"), "{}", session.text());
     session.press("bjn");
     assert_eq!(session.ran()[2..], ["77: agent end-move anna ben", "77: agent not-ready oksana-b"]);
     session.press(" ");
@@ -323,7 +327,7 @@ fn keys_do_not_act_on_removed_rows() {
     session.tell(answer);
     session.press("d");
     assert!(session.ran().is_empty(), "{:?}", session.ran());
-    assert!(session.shows("that row has left the list"), "{}", session.text());
+    assert!(session.shows("that row is no longer listed"), "{}", session.text());
     session.press("jd");
     assert_eq!(session.ran(), ["77: site drain lviv"]);
 }
@@ -390,11 +394,11 @@ fn contact_filter_matches_wait_reason() {
         let Some(Rows::Contacts(contacts)) = &session.model.looked_at.rows else { panic!() };
         contacts.words.iter().map(|word| word.means.join(" ")).collect::<Vec<_>>()
     };
-    assert_eq!(means("without english"), ["skill-missing", ""]);
+    assert_eq!(means("lacking english"), ["skill-missing", ""]);
     assert!(means("agents busy").iter().all(|means| means.contains("busy")));
     assert_eq!(means("busy"), ["busy"]);
     assert_eq!(means("lviv"), ["unreachable"], "its agents are");
-    assert_eq!(means("gone nobody"), ["stranded", "nobody"]);
+    assert_eq!(means("ingress serves"), ["stranded", "nobody"]);
 }
 
 #[test]
@@ -466,9 +470,9 @@ fn running_command_is_not_started_twice() {
     let mut session = Session::begun();
     session.elevate();
     session.press("2d");
-    assert!(session.shows("under way: site drain dnipro"), "{}", session.text());
+    assert!(session.shows("running: site drain dnipro"), "{}", session.text());
     session.press("d");
-    assert!(session.shows("under way already"), "{}", session.text());
+    assert!(session.shows("already in progress"), "{}", session.text());
     assert_eq!(session.ran().len(), 1);
 }
 
@@ -513,7 +517,7 @@ fn cyrillic_letter_does_not_answer_prompt() {
     // These letters are on the `y` and `n` keys.
     session.press("нт");
     assert!(session.effects.is_empty(), "{:?}", session.effects);
-    assert!(session.shows("switch to Latin letters: y or n"), "{}", session.text());
+    assert!(session.shows("use a Latin layout: y or n"), "{}", session.text());
     session.press("y");
     assert!(matches!(session.effects[..], [Effect::Answer { text: Some(_), .. }]));
 }
@@ -537,10 +541,10 @@ fn rows_of_previous_list_are_ignored() {
     session.press("4");
     let of_before = proto::api::v1::FollowResponse { tag: 0, ..sample::answer() };
     session.happens(Message::Told { answer: Box::new(of_before), at: session.now });
-    assert!(session.shows("reading") && !session.shows("anna"), "{}", session.text());
+    assert!(session.shows("loading") && !session.shows("anna"), "{}", session.text());
     session.press("r");
     assert!(session.ran().is_empty());
-    assert!(session.shows("the list is not there yet"), "{}", session.text());
+    assert!(session.shows("the list is still loading"), "{}", session.text());
     session.tell(sample::answer());
     assert!(session.shows("anna"), "{}", session.text());
     // The list is kept behind a text view, so that keys work immediately on return.
@@ -553,7 +557,7 @@ fn quitting_during_command_needs_second_press() {
     let mut session = Session::begun();
     session.elevate();
     session.press("2dq");
-    assert!(session.shows("q again leaves"), "{}", session.text());
+    assert!(session.shows("q again to quit"), "{}", session.text());
     assert!(!session.effects.iter().any(|effect| matches!(effect, Effect::Quit)));
     session.press("q");
     assert!(session.effects.iter().any(|effect| matches!(effect, Effect::Quit)));
@@ -578,11 +582,11 @@ fn unknown_outcome_is_reported_and_not_retried() {
     assert!(session.shows("nobody knows yet"), "{}", session.text());
     session.wait(Duration::from_secs(60));
     session.press("3j:step-down<enter>");
-    assert!(session.shows("NOBODY KNOWS whether it was done"), "whatever is done meanwhile");
+    assert!(session.shows("OUTCOME UNKNOWN: site drain dnipro"), "whatever is done meanwhile");
     assert!(session.ran().is_empty());
     session.press("v");
     assert!(session.shows("$ quorumcall site drain dnipro"), "{}", session.text());
-    assert!(!session.shows("NOBODY KNOWS"), "somebody has looked");
+    assert!(!session.shows("OUTCOME UNKNOWN"), "somebody has looked");
 }
 
 #[test]
@@ -612,19 +616,19 @@ fn unknown_outcome_is_looked_up_until_resolved() {
     let mut session = begun();
     session.happens(Message::LookupResult { task: 1, trace: Trace::None });
     session.press("v");
-    assert!(session.shows("NOBODY KNOWS"), "that somebody has looked changes nothing");
+    assert!(session.shows("OUTCOME UNKNOWN"), "that somebody has looked changes nothing");
     session.happens(Message::LookupResult { task: 1, trace: Trace::Done });
     assert!(
-        !session.shows("NOBODY KNOWS") && session.shows("site drain dnipro: it was carried out")
+        !session.shows("OUTCOME UNKNOWN") && session.shows("site drain dnipro: it was applied")
     );
 
     // The cluster rejects a request that arrives this late.
     let mut session = begun();
     session.wait(Duration::from_secs(601));
     session.happens(Message::LookupResult { task: 1, trace: Trace::Unheard });
-    assert!(session.shows("NOBODY KNOWS"), "{}", session.text());
+    assert!(session.shows("OUTCOME UNKNOWN"), "{}", session.text());
     session.happens(Message::LookupResult { task: 1, trace: Trace::None });
-    assert!(session.shows("it was not carried out, and will not be"), "{}", session.text());
+    assert!(session.shows("it was not applied, and will not be"), "{}", session.text());
 }
 
 #[test]
@@ -641,7 +645,7 @@ fn page_awaits_one_response_and_ignores_stale_ones() {
     session.press("<esc>j<enter>");
     assert_eq!(asked(&session), [1, 2]);
     session.happens(Message::Read { number: 1, text: "of the first".into() });
-    assert!(session.shows("reading"), "{}", session.text());
+    assert!(session.shows("loading"), "{}", session.text());
     session.happens(Message::Read { number: 2, text: "of the second".into() });
     assert!(session.shows("of the second"), "{}", session.text());
 }
@@ -691,7 +695,7 @@ fn frozen_screen_loads_requested_rows() {
     session.press("4");
     session.tell(sample::answer());
     session.press("z/ann<enter>");
-    assert!(session.shows("reading") && session.shows("FROZEN"), "{}", session.text());
+    assert!(session.shows("loading") && session.shows("FROZEN"), "{}", session.text());
     session.tell(sample::answer());
     assert!(session.shows("anna"), "{}", session.text());
     session.tell(proto::api::v1::FollowResponse { agents: Vec::new(), ..sample::answer() });
@@ -704,7 +708,7 @@ fn undo_key_cancels_operation() {
     session.elevate();
     session.press("6");
     session.tell(sample::draining());
-    assert!(session.shows("u take back"), "{}", session.text());
+    assert!(session.shows("u undo"), "{}", session.text());
     session.press("u");
     assert_eq!(session.ran(), ["77: site cancel-drain lviv"], "its plan comes first");
 }
@@ -778,11 +782,7 @@ fn overlong_reason_is_kept_for_editing() {
     session.press(&"ї".repeat(101));
     session.effects.clear();
     session.press("<enter>");
-    assert!(
-        session.effects.is_empty() && session.shows("too long by 2 bytes"),
-        "{}",
-        session.text()
-    );
+    assert!(session.effects.is_empty() && session.shows("2 bytes too long"), "{}", session.text());
 }
 
 #[test]
@@ -795,7 +795,7 @@ fn opening_running_command_does_not_restart_it() {
     session.effects.clear();
     session.press("<enter>");
     assert!(session.effects.is_empty(), "{:?}", session.effects);
-    assert!(session.shows("the row says all that is known"), "{}", session.text());
+    assert!(session.shows("no further details for this row"), "{}", session.text());
 }
 
 #[test]

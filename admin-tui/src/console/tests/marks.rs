@@ -37,7 +37,7 @@ fn list_order_is_frozen_while_marking() {
     session.tell(told(&["olha", "ihor", "dana", "ben", "anna"]));
     session.press("  ");
     assert_eq!(session.model.marked(), ["anna", "ben", "dana"]);
-    assert!(session.shows("FROZEN while you mark"), "{}", session.text());
+    assert!(session.shows("FROZEN while marking"), "{}", session.text());
     session.press("M");
     assert!(!session.shows("FROZEN") && !session.shows("marked"), "{}", session.text());
     // The cursor stays on ihor.
@@ -54,7 +54,7 @@ fn marking_resumes_immediately_after_declined_plan() {
     session.press("n");
     let failure = Failure {
         code: ErrorCode::NotConfirmed,
-        what: "nothing was changed".into(),
+        what: "no changes were made".into(),
         why: "the plan was not confirmed".into(),
         remedy: String::new(),
         request: None,
@@ -123,7 +123,7 @@ fn mark_all_includes_filtered_rows_not_yet_loaded() {
     session.press("4");
     session.tell(api::FollowResponse { total: 4_000, ..told(&["anna", "ben"]) });
     session.press("*");
-    assert!(session.shows("4000 rows are too many to be marked"), "{}", session.text());
+    assert!(session.shows("too many rows to mark (4000)"), "{}", session.text());
 }
 
 #[test]
@@ -132,7 +132,7 @@ fn cursor_reports_removed_row_and_moves_on() {
     session.tell(told(&["ben", "dana"]));
     assert!(session.shows("0 of 2"), "{}", session.text());
     session.press(" ");
-    assert!(session.shows("that row has left the list"), "{}", session.text());
+    assert!(session.shows("that row is no longer listed"), "{}", session.text());
     assert!(!session.shows("marked"), "{}", session.text());
     session.press(" ");
     assert_eq!(session.model.marked(), ["ben"]);

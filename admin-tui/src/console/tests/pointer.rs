@@ -40,12 +40,12 @@ fn first_click_selects_row_and_second_opens_it() {
     session.click("lviv");
     assert_eq!(session.model.selected().as_deref(), Some("lviv"));
     // Clicking a column heading sorts the list.
-    session.click("CITY");
+    session.click("SITE");
     assert_eq!(
         (session.model.selected().as_deref(), session.model.breadcrumbs().len()),
         (Some("lviv"), 1)
     );
-    session.click("CITY");
+    session.click("SITE");
     session.click("lviv");
     assert_eq!(session.model.breadcrumbs().len(), 2, "it is open");
     session.press("<esc>");
@@ -88,8 +88,8 @@ fn clicking_heading_sorts_list() {
         let before = line.split(what).next().expect("a part");
         before.chars().count() + what.len()
     };
-    assert_eq!(end("LET RING", "LET RING"), end("  anna  ", "37"), "{text}");
-    click_heading(&mut session, "LET RING");
+    assert_eq!(end("MISSED", "MISSED"), end("  anna  ", "37"), "{text}");
+    click_heading(&mut session, "MISSED");
     let Some(Rows::Agents(agents)) = &session.model.looked_at.rows else { panic!() };
     assert_eq!(agents.newer_order(), AgentOrder::LetRing);
     assert_eq!(agents.order(), AgentOrder::Presence, "for nodes of earlier releases");

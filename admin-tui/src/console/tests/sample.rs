@@ -20,10 +20,11 @@ use crate::reconcile::Field;
 pub(super) fn question(task: u64, answer: Answer) -> Question {
     Question {
         task,
-        text: "plan: drain dnipro\n  ok  it is active\n  →   conversations are never cut, and go on after \
-               the deadline, which is in 10m\n\nquorum  kept without it: 4 of 5 voters answer elsewhere\n"
+        text: "plan: drain dnipro\n  ok  the site is active\n  →   conversations are not disconnected, even after \
+               the deadline, which is in 10m\n\nquorum  holds without this site: 4 of 5 voters \
+               reachable elsewhere\n"
             .into(),
-        question: "Write dnipro to drain it:".into(),
+        question: "Type dnipro to drain the site:".into(),
         answer,
         scrolled: 0,
         since: None,
@@ -161,7 +162,7 @@ fn cluster(lost: Option<&str>) -> api::ClusterStatus {
         since_ms,
         ..stored::Alarm::default()
     };
-    let behind = "billing misses its target of 80 % answered within 20 s".into();
+    let behind = "queue billing is below its service level target of 80 % within 20 s".into();
     let mut alarms = vec![alarm("queue-behind:billing".into(), behind, false, NOW_MS - 240_000)];
     alarms.extend(lost.map(|site| stored::Alarm {
         acknowledged_by: Some("petro".into()),
@@ -177,7 +178,7 @@ fn cluster(lost: Option<&str>) -> api::ClusterStatus {
     let mut nodes: Vec<_> = nodes.collect();
     nodes.sort_by_key(|node| node.node);
     api::ClusterStatus {
-        name: "Three cities".into(),
+        name: "Three sites".into(),
         sites: CITIES.iter().map(|city| site(city, is_lost(city))).collect(),
         nodes,
         lines: lines(lost),
@@ -424,7 +425,7 @@ fn told(lost: Option<&str>) -> api::FollowResponse {
     let cluster = cluster(lost);
     api::FollowResponse {
         freshness: Some(api::Freshness {
-            cluster: "Three cities".into(),
+            cluster: "Three sites".into(),
             node: 2,
             site: "kyiv".into(),
             part: api::Part::Follower.into(),

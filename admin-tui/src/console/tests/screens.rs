@@ -130,7 +130,7 @@ fn why_there_is_nothing_to_see_at_every_size() {
     for (terminal, language, look, size) in terminals() {
         let text = language.within(|| {
             let mut session = Session::new(look, size);
-            let why = "kyiv:7400: no answer in time".into();
+            let why = "kyiv:7400: no response before the timeout".into();
             session.happens(Message::Silent { why, bars: false });
             session.wait(Duration::from_secs(5));
             session.text()
@@ -218,7 +218,11 @@ fn queue_alarm_shows_current_service_level_and_target() {
     // Without metrics, only the alarm text is available.
     answer.queues[0].metrics = None;
     session.tell(answer);
-    assert!(session.shows("billing misses its target of 80 % answered"), "{}", session.text());
+    assert!(
+        session.shows("queue billing is below its service level target of 80 %"),
+        "{}",
+        session.text()
+    );
 }
 
 #[test]
@@ -238,10 +242,10 @@ fn worst_alarm_is_visible_on_smallest_screen() {
     session.tell(sample::answer());
     let line = |session: &Session, y| session.text().lines().nth(y).expect("a line").to_owned();
     // Below the header and breadcrumbs.
-    assert!(line(&session, 2).starts_with("✖ lviv is lost: nobody"), "{}", session.text());
+    assert!(line(&session, 2).starts_with("✖ site lviv is down: no"), "{}", session.text());
     assert!(!session.shows("● abandoned"), "good news comes last: {}", session.text());
     session.press("7");
-    assert!(line(&session, 3).contains("lviv is lost: nobody"), "{}", session.text());
+    assert!(line(&session, 3).contains("site lviv is down: no"), "{}", session.text());
 }
 
 #[test]
@@ -335,7 +339,7 @@ fn drill_banner_appears_in_every_view() {
             session.press(keys);
             session.tell(answer.clone());
             let text = session.text();
-            assert!(text.contains("DRILL 3: lviv is lost on purpose"), "{name}: {text}");
+            assert!(text.contains("DRILL 3: lviv: simulated failure"), "{name}: {text}");
             let cell = &session.buffer()[(1, 1)];
             assert_eq!((cell.bg, cell.modifier), (Color::Blue, Modifier::BOLD), "{name}");
         }
@@ -360,13 +364,13 @@ fn stale_data_is_labelled_and_dimmed() {
     let mut answer = sample::answer();
     answer.freshness.as_mut().expect("freshness").leader = None;
     session.tell(answer);
-    assert!(session.shows("NO QUORUM: this is what node 2 has"), "{}", session.text());
-    let why = || "127.0.0.1:7101: no answer".into();
+    assert!(session.shows("NO QUORUM: showing node 2's data"), "{}", session.text());
+    let why = || "127.0.0.1:7101: no response".into();
     session.happens(Message::Silent { why: why(), bars: false });
     session.wait(Duration::from_secs(5));
-    assert!(session.shows("NO NODE ANSWERS for 5s"), "{}", session.text());
+    assert!(session.shows("NO RESPONSE for 5s"), "{}", session.text());
     session.happens(Message::Silent { why: why(), bars: true });
-    assert!(session.shows("YOU MAY NOT LOOK ANY MORE"), "{}", session.text());
+    assert!(session.shows("READ ACCESS REVOKED"), "{}", session.text());
 }
 
 #[test]
@@ -405,7 +409,7 @@ fn unreachable_sites_are_not_shown_active_without_leader() {
     }
     let mut session = Session::new(LOOK, (80, 24));
     session.tell(answer);
-    let why = "NO QUORUM: this is what node 2 has · 2 of 5 voters answer, 3 are needed";
+    let why = "NO QUORUM: showing node 2's data · 2 of 5 voters reachable, 3 required";
     assert!(session.shows(why) && session.shows("1 of 3"), "{}", session.text());
 }
 

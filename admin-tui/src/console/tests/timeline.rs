@@ -54,14 +54,14 @@ fn past_is_clearly_labelled_and_one_key_returns() {
     session.press("h");
     let before = session.remember().at_ms;
     assert!(before < sample::NOW_MS);
-    assert!(session.shows("THE PAST: ") && session.shows("n: back to now"), "{}", session.text());
+    assert!(session.shows("HISTORY: ") && session.shows("n: back to live"), "{}", session.text());
     assert_eq!(session.text().matches("dnipro is lost").count(), 1, "{}", session.text());
     // The selected moment does not advance with the clock.
     session.wait(Duration::from_secs(2));
-    assert!(session.shows("THE PAST: "));
+    assert!(session.shows("HISTORY: "));
     session.press("n");
     assert_eq!(session.model.breadcrumbs(), [View::Wallboard]);
-    assert!(!session.shows("THE PAST") && !session.shows("dnipro is lost"), "{}", session.text());
+    assert!(!session.shows("HISTORY") && !session.shows("dnipro is lost"), "{}", session.text());
 }
 
 #[test]
@@ -87,7 +87,7 @@ fn timeline_shows_which_sites_absorbed_lost_site_load() {
         session.happens(Message::Resized(size.0, size.1));
         session.press("t");
         session.remember();
-        let words = "contacts via dnipro: 14 with agents in dnipro, 3 in kyiv, 2 in lviv, 12 wait";
+        let words = "contacts via dnipro: 14 handled at dnipro, 3 at kyiv, 2 at lviv, 12 waiting";
         assert!(session.shows(words), "{}", session.text());
     }
 }
@@ -192,11 +192,11 @@ fn missing_history_support_is_reported() {
     let (number, _) = session.asked();
     let failure = Failure {
         code: ErrorCode::Unavailable,
-        what: "the cluster does not answer".into(),
-        why: "its program keeps no history yet: upgrade the node".into(),
+        what: "the cluster is not responding".into(),
+        why: "this node's version does not support history: upgrade the node".into(),
         remedy: "upgrade it".into(),
         request: None,
     };
     session.happens(Message::Past { number, past: Err(failure) });
-    assert!(session.shows("keeps no history yet"), "{}", session.text());
+    assert!(session.shows("does not support history"), "{}", session.text());
 }

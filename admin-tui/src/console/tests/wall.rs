@@ -103,10 +103,10 @@ fn wall_requests_statistics_without_rows_and_exits_on_escape() {
 #[test]
 fn wall_notice_expires_without_key_press() {
     let mut session = wall((130, 40), sample::answer());
-    session.happens(Message::Noted("kyiv-1 was silent, so lviv-1 was asked".into()));
+    session.happens(Message::Noted("kyiv-1 did not respond; tried lviv-1".into()));
     for (seconds, stays) in [(59, true), (1, false)] {
         session.wait(Duration::from_secs(seconds));
-        assert_eq!(session.shows("was silent"), stays, "{}", session.text());
+        assert_eq!(session.shows("did not respond"), stays, "{}", session.text());
     }
 }
 
@@ -116,5 +116,5 @@ fn wall_shows_alarms_once_and_omits_key_hints() {
     answer.cluster.as_mut().expect("a cluster").alarms[0].id = "queue-unserved:support".into();
     let session = wall((200, 50), answer);
     let text = session.text();
-    assert!(!text.contains("NOBODY SERVES") && !text.contains("make changes"), "{text}");
+    assert!(!text.contains("NO AGENTS FOR") && !text.contains("write access"), "{text}");
 }

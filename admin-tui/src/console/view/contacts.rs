@@ -206,7 +206,7 @@ mod tests {
             ("skill-missing", "gold", 6),
             ("unreachable", "", 20),
         ];
-        let why = "20 agents unreachable, 25 busy, 4 without english";
+        let why = "20 agents unreachable, 25 busy, 4 lacking english";
         assert_eq!(told("queued", &excluded), why);
         assert_eq!(told("queued", &[("busy", "", 1)]), "1 agent busy");
     }
@@ -216,11 +216,11 @@ mod tests {
         let mut excluded =
             vec![("offline", "", 9), ("skill-missing", "english", 4), ("busy", "", 25)];
         let told = |free, excluded: &[_]| told_beside_free(free, "queued", excluded);
-        assert_eq!(told(2, &excluded), "2 free without english, 25 busy");
-        assert_eq!(told(0, &excluded), "25 agents busy, 4 without english");
+        assert_eq!(told(2, &excluded), "2 idle lacking english, 25 busy");
+        assert_eq!(told(0, &excluded), "25 agents busy, 4 lacking english");
         // With two candidate reasons, it is unknown which applies to the available agents.
         excluded.push(("skill-missing", "gold", 6));
-        assert_eq!(told(2, &excluded), "25 agents busy, 4 without english, 6 without gold");
+        assert_eq!(told(2, &excluded), "25 agents busy, 4 lacking english, 6 lacking gold");
         assert_eq!(told(1, &[("none", "", 1), ("busy", "", 3)]), "3 agents busy");
     }
 
@@ -232,9 +232,9 @@ mod tests {
             ("skill-missing", "english", 4),
             ("busy", "", 12),
         ];
-        assert_eq!(told("queued", &excluded), "12 agents busy, 4 without english, 2 not ready");
-        let nobody = "nobody who is logged in serves this queue";
+        assert_eq!(told("queued", &excluded), "12 agents busy, 4 lacking english, 2 not ready");
+        let nobody = "no logged-in agent serves this queue";
         assert_eq!(told("queued", &[("offline", "", 9)]), nobody);
-        assert!(told("stranded", &[]).contains("keeps its place"));
+        assert!(told("stranded", &[]).contains("position held"));
     }
 }

@@ -162,10 +162,10 @@ mod tests {
     #[test]
     fn warnings_are_highlighted_in_every_language() {
         for loud in [
-            "STALE: node 1 led, and hears no majority: this may be out of date",
-            "NO LEADER that node 2 knows of: this may be out of date",
-            "error E-NOT-FOUND: it does not exist",
-            "НЕМАЄ ЛІДЕРА, про якого знає вузол 2",
+            "STALE: node 1 was the leader but has lost its quorum; this data may be out of date",
+            "NO LEADER is known to node 2; this data may be out of date",
+            "error E-NOT-FOUND: not found",
+            "НЕМАЄ ЛІДЕРА за даними вузла 2",
             "ошибка E-NOT-FOUND: этого нет",
         ] {
             assert_eq!(tone(loud), Tone::Warning, "{loud}");
@@ -179,7 +179,7 @@ mod tests {
     #[test]
     fn filter_keeps_table_headers() {
         assert!(
-            is_table_header("FROM       AGENT  RANG IN VAIN") && is_table_header("ВІД  ОПЕРАТОР")
+            is_table_header("FROM       AGENT  MISSED (RONA)") && is_table_header("ВІД  ОПЕРАТОР")
         );
         for other in ["anna  12", "  +380441234567  12", "VIP", ""] {
             assert!(!is_table_header(other), "{other}");

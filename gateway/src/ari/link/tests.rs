@@ -120,7 +120,7 @@ async fn silent_asterisk_triggers_reconnect() {
     let mut link = Link::open_with(asterisk(hangs).await, Patience { silence: SOON, ..PATIENT });
     for _ in 0..2 {
         let why = until_lost(&mut link).await;
-        assert!(why.starts_with("it has been silent"), "{why}");
+        assert!(why.starts_with("no data from Asterisk"), "{why}");
     }
 }
 
@@ -133,7 +133,7 @@ async fn unanswered_list_request_drops_connection() {
     assert!(matches!(link.next().await, Heard::Open));
     link.request_after_pending(channels());
     let Heard::Lost { why, .. } = link.next().await else { panic!("it does not answer") };
-    assert!(why.starts_with("it has not answered"), "{why}");
+    assert!(why.starts_with("no response from Asterisk"), "{why}");
 }
 
 #[tokio::test]
@@ -142,7 +142,7 @@ async fn stalled_event_delivery_drops_connection() {
     let forgets = |socket: Socket| answer(socket, |_| ECHOES.fetch_add(1, Relaxed) == 0);
     let mut link = Link::open_with(asterisk(forgets).await, Patience { answer: SOON, ..PATIENT });
     let why = until_lost(&mut link).await;
-    assert!(why.starts_with("it has sent no events"), "{why}");
+    assert!(why.starts_with("no events from Asterisk"), "{why}");
     // A server that never sends echoes does not support them, and stays connected.
     let never = |mut socket: Socket| async move {
         let mut pings = 0;
@@ -223,9 +223,9 @@ async fn timed_out_attempt_is_not_mistaken_for_another_connector() {
     });
     let mut link = Link::open_with(login(address), Patience { connect: 20 * SOON, ..PATIENT });
     let Heard::Lost { why, .. } = link.next().await else { panic!("it does not answer") };
-    assert_eq!(why, "it does not answer");
+    assert_eq!(why, "Asterisk is not responding");
     let why = until_lost(&mut link).await;
-    assert_eq!(why, "an earlier attempt to connect has taken over");
+    assert_eq!(why, "superseded by an earlier connection attempt");
     assert!(matches!(link.next().await, Heard::Open));
     let Heard::Event(event) = link.next().await else { panic!("it is told") };
     assert_eq!(*event, Event::ApplicationReplaced {});

@@ -397,9 +397,9 @@ mod tests {
         assert_eq!(alarm["acknowledged_since_ms"], AT);
         assert_eq!(alarm["note"], "the carrier looks for the break");
         for (words, begin) in [
-            (&alarm["texts"]["uk"], "lviv втрачено"),
-            (&alarm["meaning"], "No node there answers."),
-            (&alarm["meanings"]["uk"], "Там не відповідає жоден вузол."),
+            (&alarm["texts"]["uk"], "майданчик lviv недоступний"),
+            (&alarm["meaning"], "All nodes at the site are unreachable."),
+            (&alarm["meanings"]["uk"], "Усі вузли майданчика недоступні."),
             (&alarm["command"], "site show lviv"),
         ] {
             assert!(words.as_str().is_some_and(|words| words.starts_with(begin)), "{words}");

@@ -239,9 +239,9 @@ mod tests {
             index: 4_242,
             upto_ms: 1_797_877_800_123,
             waiting: 3,
-            failure: Some("the receiver answers 500".to_owned()),
+            failure: Some("the receiver responded with status 500".to_owned()),
             tested: 1,
-            test_failure: Some("the receiver answers 404".to_owned()),
+            test_failure: Some("the receiver responded with status 404".to_owned()),
             ..stored::WebhookProgress::default()
         };
         let mut webhook = stored::Webhook {
@@ -255,8 +255,8 @@ mod tests {
         let now = json!(webhook_view(&webhook, 8));
         assert_eq!((&now["cursor"], &now["sent_by"]), (&json!("1-4242"), &json!("web-kyiv 1")));
         assert_eq!(now["delivered_until"], "2026-12-21T18:30:00.123Z");
-        assert_eq!(now["failure"], "the receiver answers 500");
-        assert_eq!(now["test_failure"], "the receiver answers 404");
+        assert_eq!(now["failure"], "the receiver responded with status 500");
+        assert_eq!(now["test_failure"], "the receiver responded with status 404");
         assert!(!now.to_string().contains("whsec_"), "{now}");
 
         webhook.revision = 2;

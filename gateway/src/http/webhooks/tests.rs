@@ -324,7 +324,7 @@ async fn rejected_event_blocks_only_its_contact() {
     assert_eq!(crm.take(2).await, ["b1", "b2"]);
     let behind = scene.told(|told| told.waiting == 2).await;
     assert_eq!(behind.index, 0, "everything after it may be sent again");
-    let why = "the receiver answers 307 Temporary Redirect";
+    let why = "the receiver responded with status 307 Temporary Redirect";
     assert_eq!(behind.failure.as_deref(), Some(why));
 
     assert_eq!(post.answer(StatusCode::OK), "a1");
@@ -363,8 +363,7 @@ async fn private_address_is_called_only_if_allowed() {
         let mut scene = Scene::start(address, &allowed, true);
         scene.read(1, "a1").await;
         let told = scene.told(|told| told.failure.is_some()).await;
-        let why =
-            "127.0.0.1 is in a private network, and is not one of the addresses that may be asked";
+        let why = "127.0.0.1 is a private address and is not on the allow list";
         assert_eq!(told.failure.as_deref(), Some(why));
     }
     assert!(crm.0.try_recv().is_err(), "it was asked nothing");
@@ -409,7 +408,10 @@ async fn each_revision_gets_its_own_test_event() {
     let mut scene = Scene::start(address, &["127.0.0.1"], false);
     assert_eq!(crm.next().await.answer(StatusCode::NOT_FOUND), "test-crm-1");
     let told = scene.told(|told| told.tested == 1).await;
-    assert_eq!(told.test_failure.as_deref(), Some("the receiver answers 404 Not Found"));
+    assert_eq!(
+        told.test_failure.as_deref(),
+        Some("the receiver responded with status 404 Not Found")
+    );
     scene.read(1, "a1").await;
     assert_eq!(crm.take(1).await, ["a1"], "it gets events all the same");
     let told = scene.told(|told| told.waiting == 0 && told.index == 1).await;

@@ -59,7 +59,7 @@ mod tests {
     #[test]
     fn missing_asterisk_is_reported() {
         let found = find_among(&["/nowhere/asterisk", "/nowhere/else/asterisk"]);
-        assert_eq!(found, Err("there is no Asterisk on this machine".to_owned()));
+        assert_eq!(found, Err("Asterisk is not installed".to_owned()));
         // A program that prints no version is accepted.
         assert_eq!(find_among(&["/nowhere/asterisk", "true"]), Ok("true".into()));
     }

@@ -257,7 +257,7 @@ mod tests {
         let error = order.learn(5, "2/14/1999").expect_err("month first").to_string();
         assert_eq!(
             error,
-            "the date 2/14/1999 in line 5 has another order of day and month than 13/2/1999 in line 2"
+            "the date 2/14/1999 on line 5 orders day and month differently from 13/2/1999 on line 2"
         );
     }
 }

@@ -156,7 +156,7 @@ fn legacy_encoding_must_be_specified() {
     assert_eq!(content(log), expected);
     let line = 1 + ukrainian.lines().position(|line| !line.is_ascii()).expect("a name");
     let error = refused(&bytes);
-    assert!(error.starts_with(&format!("the name in line {line} is not UTF-8")), "{error}");
+    assert!(error.starts_with(&format!("the name on line {line} is not UTF-8")), "{error}");
     assert!(error.contains(" (windows-1251) or "), "{error}");
     // A detected encoding takes precedence.
     for encoding in [WINDOWS_1251, WINDOWS_1252, UTF_16LE, UTF_16BE] {
@@ -206,11 +206,12 @@ fn date_order_is_never_guessed() {
     assert_eq!(days(dated(["1/2/1999", "1/2/1999", "13/2/1999"])), first_three);
     assert_eq!(
         refused(dated(["2/2/1999", "2/1/1999", "2/1/1999"]).as_bytes()),
-        "the date 2/1/1999 in line 3 is 1999-01-02 or 1999-02-01, and no other date tells which"
+        "the date 2/1/1999 on line 3 is ambiguous (1999-01-02 or 1999-02-01), and no other date \
+         shows the format"
     );
     assert_eq!(
         refused(dated(["2/1/1999", "13/2/1999", "2/13/1999"]).as_bytes()),
-        "the date 2/13/1999 in line 4 has another order of day and month than 13/2/1999 in line 3"
+        "the date 2/13/1999 on line 4 orders day and month differently from 13/2/1999 on line 3"
     );
 }
 
@@ -262,11 +263,11 @@ fn corrupted_no_server_marker_creates_no_agent() {
 fn non_text_file_type_is_named() {
     for (bytes, what) in [
         (&b"PK\x03\x04\x14\0\x06\0"[..], "it is a workbook (XLSX, ODS) or a ZIP archive"),
-        (b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1\0", "it is a workbook of Excel (XLS)"),
+        (b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1\0", "it is an Excel workbook (XLS)"),
         (b"\x1f\x8b\x08\0", "it is compressed with gzip"),
         (&[0; 100], "it is binary data"),
     ] {
-        assert_eq!(refused(bytes), format!("{what}, not a table of text"));
+        assert_eq!(refused(bytes), format!("{what}, not a text table"));
     }
 }
 
@@ -276,5 +277,5 @@ fn oversized_file_is_rejected() {
     assert!(read(CALL_LOG.as_bytes(), None, bytes + 1).is_ok());
     let error = read(CALL_LOG.as_bytes(), None, bytes).expect_err("too large");
     assert!(matches!(error, CallLogError::TooLarge));
-    assert_eq!(error.to_string(), "it has more than 4 GiB");
+    assert_eq!(error.to_string(), "it is larger than 4 GiB");
 }

@@ -202,14 +202,11 @@ fn non_call_log_is_rejected() {
     let refused = |input: &[u8]| CallLog::read(input).expect_err("no call log").to_string();
     assert_eq!(refused(b""), "the file is empty");
     assert_eq!(refused(&[b'x'; 10_000]), "the first line is longer than 4,096 bytes");
-    assert_eq!(
-        refused(b"name\tage\tdate\n"),
-        "none of the first 20 lines names the columns of a call log"
-    );
+    assert_eq!(refused(b"name\tage\tdate\n"), "no call log header found in the first 20 lines");
     let renamed = HEADER.replace("q_exit", "queue_exit").replace("server", "agent");
-    assert_eq!(refused(renamed.as_bytes()), "line 1 names columns, but not q_exit, server");
+    assert_eq!(refused(renamed.as_bytes()), "the header on line 1 lacks q_exit, server");
     let twice = format!("{HEADER}\tdate");
-    assert_eq!(refused(twice.as_bytes()), "line 1 names the column \"date\" twice");
+    assert_eq!(refused(twice.as_bytes()), "the header on line 1 has a duplicate column \"date\"");
 }
 
 #[test]

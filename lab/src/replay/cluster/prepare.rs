@@ -118,7 +118,7 @@ mod tests {
         assert_eq!(unsuitable_reason(&fit, 1_000, 1_000), None);
         let says = |cluster, now_ms| unsuitable_reason(&cluster, now_ms, 1_000).expect("unfit");
         assert!(says(api::ClusterStatus::default(), 0).contains("without `replay`"));
-        assert!(says(fit.clone(), 1_001).contains("past the beginning"));
+        assert!(says(fit.clone(), 1_001).contains("past the start"));
         let used = api::ClusterStatus { agents: 2, ..fit };
         assert!(says(used, 0).contains("2 agents"));
     }

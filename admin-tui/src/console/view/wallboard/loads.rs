@@ -6,7 +6,7 @@ use crate::cli::SiteRow;
 use crate::console::board::Board;
 
 /// Returns a line per out-of-service site, such as
-/// `contacts via lviv: 9 with agents in kyiv, 5 in dnipro, 6 wait`.
+/// `contacts via lviv: 9 handled at kyiv, 5 at dnipro, 6 waiting`.
 pub(super) fn of(board: &Board) -> Vec<String> {
     let out = board.sites.iter().filter(|site| site.state != "active" || site.silent);
     out.filter_map(words).collect()
@@ -16,7 +16,7 @@ pub(super) fn of(board: &Board) -> Vec<String> {
 fn words(site: &SiteRow) -> Option<String> {
     let carriers = site.carried_by.as_ref()?.iter().enumerate();
     let with = carriers.map(|(at, carrier)| match at {
-        // Only the first item spells out "with agents".
+        // Only the first item spells out "handled".
         0 => tr!("console-load-with-agents", count = carrier.contacts, site = carrier.site),
         _ => tr!("console-load-at-site", count = carrier.contacts, site = carrier.site),
     });

@@ -262,6 +262,6 @@ mod tests {
             assert!(!is_one(head), "{head}");
         }
         let error = Form::of(b"time,callid,queuename,event,data1\n", None).expect_err("no agent");
-        assert_eq!(error.to_string(), "line 1 names columns, but not agent");
+        assert_eq!(error.to_string(), "the header on line 1 lacks agent");
     }
 }

@@ -248,7 +248,7 @@ fn encoding_is_detected_or_must_be_specified() {
     assert_eq!(content(read(&format!("\u{feff}{LOG}"))), clean);
     let (old, ..) = WINDOWS_1251.encode(LOG);
     let error = read_all(&[&old]).expect_err("nobody says which").to_string();
-    let expected = "the name in line 16 is not UTF-8; it may be Відділ оплати (windows-1251) or ";
+    let expected = "the name on line 16 is not UTF-8; it may be Відділ оплати (windows-1251) or ";
     assert!(error.starts_with(expected), "{error}");
     let form = Form::of(&old, Some(WINDOWS_1251)).expect("text").expect("a queue log");
     let mut log = QueueLog::default();
@@ -281,7 +281,10 @@ fn visits_begun_before_log_are_counted_separately() {
 fn times_mangled_by_spreadsheet_are_reported() {
     let table = "time,callid,queuename,agent,event\n06:28.0,1792566388.1,sales,NONE,ENTERQUEUE\n";
     let error = read_all(&[table.as_bytes()]).expect_err("no time").to_string();
-    assert_eq!(error, "the time \"06:28.0\" in line 2 is not a date and a time, and no other is");
+    assert_eq!(
+        error,
+        "\"06:28.0\" on line 2 is not a valid date and time, and no other line has one"
+    );
 }
 
 fn config(cases: u32) -> ProptestConfig {
