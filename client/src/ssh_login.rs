@@ -235,7 +235,7 @@ mod tests {
                 line.push(stream.read_u8().await.expect("a line"));
             }
             assert_eq!(line, b"session qs_secret\n");
-            stream.write_all(b"over this session is over\n").await.expect("it reads");
+            stream.write_all(b"over this session has ended\n").await.expect("it reads");
         });
         let visit = Visit {
             socket,
@@ -253,6 +253,6 @@ mod tests {
             |channel| async move { reads(channel).get_cluster(GetClusterRequest::default()).await };
         let error = client.expect("a way").read(ask).await.expect_err("it is over");
         assert!(matches!(error, ClientError::KeyNotGood { .. }), "{error:?}");
-        assert_eq!(error.to_string(), "this session is over");
+        assert_eq!(error.to_string(), "this session has ended");
     }
 }

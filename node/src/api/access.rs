@@ -328,8 +328,11 @@ mod tests {
             must(ConfigCommand::DeletePrincipal { principal: vera.clone(), expected: None });
             must(put);
             let [certificate, by_ssh] = refused().map(|why| why.expect("it is the first one's"));
-            assert!(certificate.contains("somebody of this name was removed"), "{certificate}");
-            assert!(by_ssh.ends_with("before this name was revoked or removed"), "{by_ssh}");
+            assert!(
+                certificate.contains("a principal with this name was removed"),
+                "{certificate}"
+            );
+            assert!(by_ssh.ends_with("before that principal was revoked or removed"), "{by_ssh}");
         }
     }
 

@@ -403,7 +403,7 @@ mod tests {
                 mark_partially_committed(Response::new(answer_to_wire(answer))).into_inner(),
             ))
         };
-        let words = "the customer is erased only in part: the reason";
+        let words = "the customer was only partially erased: the reason";
         for why in ["the reason", "nothing was done: the reason"] {
             assert_eq!(told(Answer::unavailable(why, Some(2))), Answer::unknown(words));
         }
@@ -424,7 +424,7 @@ mod tests {
         };
         let (old, new) = ([1..=9], [20..=29]);
         let words = missing_records_redirect(&old, &others([&[], &old, &[]])).unwrap();
-        assert!(words.ends_with("ask kyiv:7400 or odesa:7400 instead"), "{words}");
+        assert!(words.ends_with("use kyiv:7400 or odesa:7400 instead"), "{words}");
         assert_eq!(
             missing_records_redirect(&old, &others([&old, &[0..=9], &old])),
             None,
@@ -437,6 +437,6 @@ mod tests {
         // No node has the newer range.
         let both = [1..=9, 20..=29];
         let words = missing_records_redirect(&both, &others([&new, &both, &both])).unwrap();
-        assert!(words.ends_with("ask kyiv:7400 instead"), "{words}");
+        assert!(words.ends_with("use kyiv:7400 instead"), "{words}");
     }
 }

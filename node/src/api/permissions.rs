@@ -430,7 +430,7 @@ mod tests {
         let whole = check_stream_access(&state, &vira, "/quorumcall.api.v1.Reads/GetConfiguration");
         assert!(whole.is_err_and(|why| why.ends_with("vira is limited to a part of it")));
         must(until, &node, ClusterCommand::Tick.into());
-        assert!(seen().is_err_and(|why| why.contains("vira has none")));
+        assert!(seen().is_err_and(|why| why.contains("vira has no roles")));
     }
 
     #[test]
@@ -462,7 +462,7 @@ mod tests {
         );
         assert_eq!(
             refused(SUPERVISORS, &[]),
-            "takes the role supervisor; petro has none that this node knows of"
+            "takes the role supervisor; petro has no roles known to this node"
         );
         assert_eq!(refused(Rule::Nodes, &[Role::Node]), "is for nodes; petro is not a node");
     }

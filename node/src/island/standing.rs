@@ -213,7 +213,7 @@ mod tests {
         };
         assert_eq!(cut_off(&centre).refusal(), None);
         assert_eq!(started(9).refusal(), None, "it was started again while it was cut off");
-        let too_late = "this node does not know what the cluster did last";
+        let too_late = "this node's copy of the cluster state is out of date";
         assert_eq!(started(11).refusal().as_deref(), Some(too_late));
         let asked = Standing { by_person: true, ended_by: Some("olena".to_owned()), ..started(11) };
         assert_eq!(asked.refusal(), None, "it was without power, and so were the lines");
@@ -221,14 +221,20 @@ mod tests {
         type Change = fn(&mut Standing<'_>);
         let cases: [(Change, &str); 6] = [
             (|node| node.has_halted = true, "this node has stopped"),
-            (|node| node.node = NodeId(9), "this node is in no city yet"),
-            (|node| node.heard = Some(Duration::from_secs(2)), "this node hears a majority"),
+            (|node| node.node = NodeId(9), "this node does not belong to a site yet"),
+            (
+                |node| node.heard = Some(Duration::from_secs(2)),
+                "this node can still reach a quorum",
+            ),
             (|node| node.behind = Some(Duration::from_secs(11)), too_late),
             (
                 |node| node.ended_by = Some("olena".to_owned()),
                 "olena has ended the last island, and no majority was heard since",
             ),
-            (|node| node.neighbours.push((2, island(0, "pbx-1"))), "node 2 has an island already"),
+            (
+                |node| node.neighbours.push((2, island(0, "pbx-1"))),
+                "node 2 is already running in island mode",
+            ),
         ];
         for (change, why) in cases {
             let mut node = cut_off(&centre);
@@ -273,6 +279,9 @@ mod tests {
     #[test]
     fn site_without_island_setting_cannot_start_one() {
         let why = cut_off(&centre(None)).refusal();
-        assert_eq!(why.as_deref(), Some("kyiv would serve nobody: `island` is not set for it"));
+        assert_eq!(
+            why.as_deref(),
+            Some("kyiv cannot enter island mode: `island` is not set for this site")
+        );
     }
 }

@@ -430,7 +430,9 @@ mod tests {
             check_fresh(&signed_at(19_950), NOW_MS).is_ok(),
             "it has ten days before it is due"
         );
-        for (day, expected) in [(19_930, "no better"), (19_900, "expired"), (20_031, "not valid")] {
+        for (day, expected) in
+            [(19_930, "does not extend"), (19_900, "expired"), (20_031, "not yet valid")]
+        {
             let refused = check_fresh(&signed_at(day), NOW_MS).unwrap_err().to_string();
             assert!(refused.contains(expected), "{refused}");
         }

@@ -150,7 +150,7 @@ mod tests {
         }
         assert!(Token::parse(&"q".repeat(5_000)).is_err());
         let former = Token::parse(&whole.replacen('2', "1", 1)).unwrap_err();
-        assert!(former.to_string().contains("older program"), "{former}");
+        assert!(former.to_string().contains("older release"), "{former}");
     }
 
     #[test]

@@ -201,7 +201,7 @@ mod tests {
         assert_eq!(upgrade_obstacle(1, 2, &members), waits(expected));
         members.retain(|node, _| *node == 1);
         assert_eq!(upgrade_obstacle(1, 2, &members), None);
-        let none = "no program here knows version 3 of the rules";
+        let none = "no node supports feature level 3";
         assert_eq!(upgrade_obstacle(2, 3, &members), waits(none));
         assert_eq!(upgrade_obstacle(2, 2, &members), None, "the state says that it is done");
         let far = Rejection::WrongVersion { now: 1, next: 2, to: 9 };

@@ -305,10 +305,10 @@ mod tests {
         let two = directory(2).get(2).unwrap();
         let wiped = DiskIdentity { incarnation: 55, ..directory(1).own().clone() };
         let error = call(&wiped, &two, "node-1").unwrap_err();
-        assert!(error.message().contains("another disk than it joined with"), "{error}");
+        assert!(error.message().contains("is not the one it joined with"), "{error}");
         let other_two = Member { incarnation: 55, ..two };
         let error = call(directory(1).own(), &other_two, "node-1").unwrap_err();
-        assert!(error.message().contains("data folder was replaced"), "{error}");
+        assert!(error.message().contains("data directory was replaced"), "{error}");
     }
 
     #[test]
@@ -346,7 +346,7 @@ mod tests {
         assert!(call(own, &two, "node-3").is_err(), "one node in another's name");
         let nine = DiskIdentity { node: 9, ..own.clone() };
         let error = call(&nine, &two, "node-9").unwrap_err();
-        assert!(error.message().contains("not a member"), "{error}");
+        assert!(error.message().contains("not a cluster member"), "{error}");
         assert!(directory(2).check_peer(None, &MetadataMap::new()).is_err());
     }
 }

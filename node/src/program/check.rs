@@ -168,7 +168,7 @@ mod tests {
         let finding = Finding {
             part: "records".to_owned(),
             code: "E-SEGMENT-MISSING".to_owned(),
-            why: "records has no records of the log entries 2 to 3".to_owned(),
+            why: "records has no records for log entries 2 to 3".to_owned(),
             remedy: "fetch them from a peer, or restore them from a backup".to_owned(),
             state_in_doubt: false,
         };
@@ -197,30 +197,30 @@ mod tests {
         assert_eq!(
             Language::English.within(|| text(&report())),
             "\
-folder      /srv/node
-node        1 at kyiv, of cluster 00ff Three cities
+directory   /srv/node
+node        1 at kyiv, cluster 00ff Three cities
 vote        term 2: node 1, elected
-log         from entry 3 to entry 9, of term 2; an incomplete last record does not count
-committed   at least to entry 7, of term 2
-snapshot    to entry 5, of term 2
+log         from entry 3 to entry 9 (term 2); incomplete last record ignored
+committed   at least up to entry 7 (term 2)
+snapshot    up to entry 5 (term 2)
 state       abc at entry 9, log time 2027-02-01 10:00:00 UTC
 member      node 2 at lviv, learner, lviv-1:7400
-records     40 in 2 files, of entries 0 to 5; missing 2 to 3; not indexed, the next start does it
-authority   kept here
+records     40 in 2 files, covering entries 0 to 5; missing 2 to 3; will be indexed at the next start
+CA          key stored on this node
 
-records: records has no records of the log entries 2 to 3 (E-SEGMENT-MISSING)
-  do: fetch them from a peer, or restore them from a backup
+records: records has no records for log entries 2 to 3 (E-SEGMENT-MISSING)
+  fix: fetch them from a peer, or restore them from a backup
 "
         );
         let empty = Report { folder: "/srv/node".to_owned(), ..Report::default() };
         assert_eq!(
             Language::English.within(|| text(&empty)),
             "\
-folder      /srv/node
-snapshot    to nothing
-authority   not kept here
+directory   /srv/node
+snapshot    up to nothing
+CA          key not stored on this node
 
-all is well
+no problems found
 "
         );
     }
@@ -229,8 +229,8 @@ all is well
     fn table_is_localised() {
         let table = Language::Ukrainian.within(|| text(&report()));
         for line in [
-            "тека                /srv/node",
-            "журнал              від запису 3 по запис 9, терм 2; обірваний останній запис не рахується",
+            "каталог             /srv/node",
+            "журнал              від запису 3 по запис 9, терм 2; неповний останній запис проігноровано",
             "стан                abc, запис 9, час журналу 01.02.2027 10:00:00 UTC",
             "записи: у records немає даних про записи журналу 2–3 (E-SEGMENT-MISSING)",
             "  дія: візьміть їх в іншого вузла або відновіть із резервної копії",

@@ -210,8 +210,10 @@ fn joining() -> Vec<Explanation> {
     let long = "q".repeat(5_000);
     let tokens = ["x", "qcj1.x", "qcj2.x", &long].map(|text| Token::parse(text).unwrap_err());
     let address = || "kyiv-1:7400".to_owned();
-    let said =
-        vec!["kyiv-1:7400: no answer in time".to_owned(), "lviv-1:7400: nobody votes".into()];
+    let said = vec![
+        "kyiv-1:7400: no response before the timeout".to_owned(),
+        "lviv-1:7400: nobody votes".into(),
+    ];
     let errors = [
         JoinError::OtherCluster { address: address(), theirs: ClusterId(7) },
         JoinError::OtherAuthority { address: address() },
@@ -223,17 +225,17 @@ fn joining() -> Vec<Explanation> {
         JoinError::Unreachable {
             address: "10.99.0.2:7400".into(),
             said: vec![
-                "kyiv-1:7400: 10.99.0.2:7400 cannot be reached: no answer in time".into(),
-                "lviv-1:7400: 10.99.0.2:7400 cannot be reached: each machine means itself by this \
-                 address"
+                "kyiv-1:7400: cannot reach 10.99.0.2:7400: no response before the timeout".into(),
+                "lviv-1:7400: cannot reach 10.99.0.2:7400: this address refers to the local machine \
+                 and is unreachable from other hosts"
                     .into(),
             ],
         },
-        JoinError::Answer { what: "its answer is empty" },
+        JoinError::Answer { what: "the response is empty" },
         JoinError::Folder {
             path: "/srv/a node".into(),
-            what: "its join.pending cannot be read",
-            remedy: "name another folder",
+            what: "its join.pending file cannot be read",
+            remedy: "choose another directory",
         },
         JoinError::File { path: "/srv/a node".into(), error: Errno::ACCESS.into() },
     ];
@@ -245,7 +247,7 @@ fn recoveries() -> Vec<Explanation> {
     let damaged = StorageError::LogDamaged {
         file: "log".into(),
         at: 7,
-        what: "its checksum does not match".into(),
+        what: "header checksum mismatch".into(),
     };
     let Explanation { code, what: _, why, remedy } = damaged.explain();
     let (part, code) = ("log".to_owned(), code.to_owned());
@@ -254,7 +256,7 @@ fn recoveries() -> Vec<Explanation> {
         RecoveryError::Folder { path: "/srv/a node".into(), error: Errno::NOSPC.into() },
         RecoveryError::Unfinished { folder: "/srv/a node".into() },
         RecoveryError::UnreliableData { folder: "/srv/a node".into(), finding },
-        RecoveryError::Nothing { what: "its log has nothing yet".into() },
+        RecoveryError::Nothing { what: "the node's log is empty".into() },
         RecoveryError::Inconsistent {
             what: tr!("recover-survivor-same-node", file = "/srv/a node", node = 1),
         },
@@ -293,7 +295,7 @@ fn backups() -> Vec<Explanation> {
         BackupError::Sealed { given: true },
         BackupError::Encrypted { given: false },
         BackupError::Encrypted { given: true },
-        BackupError::Admin { what: "nobody has the role admin in this cluster".into() },
+        BackupError::Admin { what: "no principal has the admin role in this cluster".into() },
     ];
     errors.iter().map(Explain::explain).collect()
 }
@@ -305,8 +307,8 @@ fn ends() -> Vec<Explanation> {
         Halt::VersionUnknown { version: 4, known: 3 },
         Halt::Removed,
         Halt::OutOfOrder { index: 9, expected: 7 },
-        Halt::TaskEnded { task: "the task that reports lost sessions" },
-        Halt::Unreadable { index: 7, why: "it is cut short".into() },
+        Halt::TaskEnded { task: "the session reaper" },
+        Halt::Unreadable { index: 7, why: "the file is truncated".into() },
     ];
     let listen = || "127.0.0.1:9464".to_owned();
     let mut errors: Vec<DaemonError> =
@@ -425,7 +427,7 @@ fn parser_error_is_quoted_after_its_line_number() {
     let failure = || Failure::from(NodeConfig::parse(&text, Path::new("node.toml")).unwrap_err());
     assert_eq!(failure().text(), failure().explanation.to_string());
     let told = Language::Ukrainian.within(|| failure().text());
-    let begins = "помилка E-CONFIG-SYNTAX: node.toml: рядок 5 незрозумілий\n  \
+    let begins = "помилка E-CONFIG-SYNTAX: не вдалося розібрати node.toml, рядок 5\n  \
                   чому: «unknown variant `galaxy`";
     assert!(told.starts_with(begins), "{told}");
 }

@@ -486,7 +486,11 @@ async fn plan_reports_lost_records() {
     fs::remove_file(only(&world.node(1).join("records"), ".seg")).unwrap();
     let plan = Plan::make(&world.look(1), &[]).unwrap();
     assert_eq!(plan.remarks.len(), 1, "{:?}", plan.remarks);
-    assert!(plan.remarks[0].contains("records of entries 0 to 20 are lost"), "{:?}", plan.remarks);
+    assert!(
+        plan.remarks[0].contains("records of log entries 0 to 20 are lost"),
+        "{:?}",
+        plan.remarks
+    );
     world.recover(1).await.unwrap();
     assert_eq!(codes(&world.look(1).report), []);
 }

@@ -259,12 +259,12 @@ mod tests {
         let request = busy.caller().open_request();
         request.is_here();
         let started = tokio::time::Instant::now();
-        assert_eq!(idle.caller().leaves().await, "it was idle");
+        assert_eq!(idle.caller().leaves().await, "idle timeout");
         assert_eq!(started.elapsed(), IDLE_TIMEOUT);
         let waits = TokioRuntime::timeout(4 * IDLE_TIMEOUT, busy.caller().leaves()).await;
         assert!(waits.is_err(), "an answer may take its time");
         drop(request);
-        assert_eq!(busy.caller().leaves().await, "it was idle");
+        assert_eq!(busy.caller().leaves().await, "idle timeout");
     }
 
     #[tokio::test(start_paused = true)]
@@ -274,6 +274,6 @@ mod tests {
         for _ in 0..=REQUESTS_MAX {
             place.caller().open_request().is_here();
         }
-        assert_ne!(place.caller().leaves().await, "it was idle");
+        assert_ne!(place.caller().leaves().await, "idle timeout");
     }
 }

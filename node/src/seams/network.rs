@@ -215,6 +215,6 @@ mod tests {
         let error = happy_eyeballs(addresses, refused).await.unwrap_err();
         assert_eq!(error.to_string(), "[::1]:2");
         let error = happy_eyeballs(Vec::new(), refused).await.unwrap_err();
-        assert_eq!(error.to_string(), "the name has no address");
+        assert_eq!(error.to_string(), "the host name resolves to no address");
     }
 }

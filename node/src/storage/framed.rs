@@ -330,13 +330,13 @@ mod tests {
         let third = THIRD.frame(&7_u64.to_be_bytes());
         assert_eq!(
             read(&SECOND, &third).unwrap_err().to_string(),
-            "f was written by a newer program, version 3; this one knows versions 1 to 2; start \
-             the newer program again"
+            "f was written by a newer release in format version 3; this release supports versions \
+             1 to 2; run the newer release again"
         );
         assert_eq!(
             read(&FIRST, &third).unwrap_err().to_string(),
-            "f was written by a newer program, version 3; this one knows version 1; start the \
-             newer program again"
+            "f was written by a newer release in format version 3; this release supports version \
+             1; run the newer release again"
         );
     }
 
@@ -345,8 +345,8 @@ mod tests {
         let first = FIRST.frame(&7_u64.to_be_bytes());
         assert_eq!(
             read(&THIRD, &first).unwrap_err().to_string(),
-            "f was written by an older program, version 1; this one knows versions 2 to 3; \
-             upgrade one release at a time"
+            "f was written by an older release in format version 1; this release supports versions \
+             2 to 3; upgrade one release at a time"
         );
     }
 

@@ -205,7 +205,7 @@ mod tests {
         // While closed, no stream is admitted and every wait times out.
         for waits in waiting {
             let late = waits.await.unwrap().unwrap_err();
-            assert!(late.message().contains("in time"), "{late}");
+            assert!(late.message().contains("timed out"), "{late}");
         }
         admission.open();
         assert!(admission.enter().await.is_ok());
@@ -219,6 +219,6 @@ mod tests {
         tokio::task::yield_now().await;
         admission.close();
         let refused = waits.await.unwrap().unwrap_err();
-        assert!(refused.message().contains("ending"), "{refused}");
+        assert!(refused.message().contains("shutting down"), "{refused}");
     }
 }

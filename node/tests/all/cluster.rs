@@ -35,7 +35,10 @@ async fn cluster_accepts_commands_and_rejects_untrusted_clients() {
     let answer =
         cluster.ask(1, &cluster.founded.operator, &submission("petro", put_skill("any"))).await;
     let Answer::Refused { code, message, .. } = answer else { panic!("{answer:?}") };
-    assert_eq!((code.as_str(), message.as_str()), ("not-yours", "olena may not speak for petro"));
+    assert_eq!(
+        (code.as_str(), message.as_str()),
+        ("not-yours", "olena may not act on behalf of petro")
+    );
     let hang_up = ContactCommand::HangUp { contact: ContactId::new("call-1").unwrap() };
     let answer = cluster.ask(1, &cluster.identity("petro"), &submission("petro", hang_up)).await;
     assert!(matches!(answer, Answer::Refused { .. }), "{answer:?}");
@@ -52,7 +55,7 @@ async fn cluster_accepts_commands_and_rejects_untrusted_clients() {
         let believer = cluster.believing(&stranger);
         let answer = cluster.ask(1, &believer, &submission(ADMIN, put_skill("never"))).await;
         let Answer::Unknown { message } = answer else { panic!("{answer:?}") };
-        assert!(message.contains("is lost"), "{message}");
+        assert!(message.contains(" lost: "), "{message}");
     }
 
     // A stopping node reports its position, and later catches up with the others.
@@ -164,8 +167,8 @@ async fn peers_reject_node_with_wiped_disk() {
     let status = peer.probe(proto::peer::v1::ProbeRequest::default()).await.unwrap_err();
     assert_eq!(
         status.message(),
-        "node 2 has another disk than it joined with: join a new node for it, and remove this \
-         number then"
+        "the disk of node 2 is not the one it joined with: join a replacement node, then \
+         remove this node ID"
     );
     // The cluster continues without the node, which never receives an entry.
     cluster.reply(1, ADMIN, put_skill("after")).await;

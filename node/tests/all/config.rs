@@ -77,73 +77,73 @@ fn errors_give_location_cause_and_remedy() {
     let cases = [
         (
             GOOD.replace("metro", "galaxy"),
-            "error E-CONFIG-SYNTAX: /etc/q/node.toml, line 5 is not understood\n  why: unknown variant `galaxy`, expected one of `city`, `metro`, `wan`\n",
+            "error E-CONFIG-SYNTAX: cannot parse /etc/q/node.toml, line 5\n  why: unknown variant `galaxy`, expected one of `city`, `metro`, `wan`\n",
         ),
         (
             format!("{GOOD}profil = \"city\"\n"),
-            "error E-CONFIG-SYNTAX: /etc/q/node.toml, line 6 is not understood\n  why: unknown field `profil`",
+            "error E-CONFIG-SYNTAX: cannot parse /etc/q/node.toml, line 6\n  why: unknown field `profil`",
         ),
         (
             GOOD.replace("node = 1\n", ""),
-            "error E-CONFIG-SYNTAX: /etc/q/node.toml, line 1 is not understood\n  why: missing field `node`",
+            "error E-CONFIG-SYNTAX: cannot parse /etc/q/node.toml, line 1\n  why: missing field `node`",
         ),
         (
             GOOD.replace("node = 1", "node = 0"),
-            "error E-CONFIG-VALUE: /etc/q/node.toml, line 1: `node` is refused\n  why: nodes are numbered from 1\n",
+            "error E-CONFIG-VALUE: /etc/q/node.toml, line 1: invalid value for `node`\n  why: node ids start at 1\n",
         ),
         (
             GOOD.replace("\"kyiv\"", "\"Kyiv\""),
-            "error E-CONFIG-VALUE: /etc/q/node.toml, line 2: `site` is refused\n  why: \"Kyiv\" is not a site id\n  do:  use a name of a-z",
+            "error E-CONFIG-VALUE: /etc/q/node.toml, line 2: invalid value for `site`\n  why: \"Kyiv\" is not a site id\n  do:  use at most 63 characters from a-z",
         ),
         (
             GOOD.replace("kyiv-1.example:7400", "kyiv-1.example:0"),
-            "error E-CONFIG-VALUE: /etc/q/node.toml, line 4: `address` is refused\n  why: it is not host:port\n  do:  write it as",
+            "error E-CONFIG-VALUE: /etc/q/node.toml, line 4: invalid value for `address`\n  why: the value is not a host:port address\n  do:  use the form",
         ),
         (
             format!("source = \"10.0.0.1:7400\"\n{GOOD}"),
-            "error E-CONFIG-VALUE: /etc/q/node.toml, line 1: `source` is refused\n  why: it is not the IP address of one interface\n  do:  write an address of this machine",
+            "error E-CONFIG-VALUE: /etc/q/node.toml, line 1: invalid value for `source`\n  why: the value is not the IP address of a single interface\n  do:  use a local address",
         ),
         (
             format!("source = \"0.0.0.0\"\n{GOOD}"),
-            "error E-CONFIG-VALUE: /etc/q/node.toml, line 1: `source` is refused\n  why: it is not the IP address of one interface\n",
+            "error E-CONFIG-VALUE: /etc/q/node.toml, line 1: invalid value for `source`\n  why: the value is not the IP address of a single interface\n",
         ),
         (
             GOOD.replace("profile = \"metro\"\n", ""),
-            "error E-CONFIG-VALUE: /etc/q/node.toml: `profile` is refused\n  why: it is missing, and so is [timing]\n  do:  add profile = \"city\"",
+            "error E-CONFIG-VALUE: /etc/q/node.toml: invalid value for `profile`\n  why: neither a profile nor [timing] is set\n  do:  add profile = \"city\"",
         ),
         (
             format!("{GOOD}[timing]\nrtt_ms = 1\nheartbeat_ms = 2\nelection_ms = [6, 9]\n"),
-            "error E-CONFIG-VALUE: /etc/q/node.toml, line 6: `timing` is refused\n  why: there is a profile as well",
+            "error E-CONFIG-VALUE: /etc/q/node.toml, line 6: invalid value for `timing`\n  why: a profile is also set",
         ),
         (
             GOOD.replace(
                 "profile = \"metro\"",
                 "[timing]\nrtt_ms = 80\nheartbeat_ms = 60\nelection_ms = [300, 450]",
             ),
-            "error E-CONFIG-VALUE: /etc/q/node.toml, line 7: `heartbeat_ms` is refused\n  why: a heartbeat of 60 ms is less than 2 round trips of 80 ms: its answers would come too late, and the leader would refuse to write\n  do:  set it to 160 or more",
+            "error E-CONFIG-VALUE: /etc/q/node.toml, line 7: invalid value for `heartbeat_ms`\n  why: a heartbeat interval of 60 ms is shorter than 2 round trips of 80 ms: responses would arrive too late, and the leader would reject writes\n  do:  set it to at least 160",
         ),
         (
             GOOD.replace(
                 "profile = \"metro\"",
                 "[timing]\nrtt_ms = 20\nheartbeat_ms = 60\nelection_ms = [150, 450]",
             ),
-            "error E-CONFIG-VALUE: /etc/q/node.toml, line 8: `election_ms` is refused\n  why: 150 ms are less than 3 heartbeats of 60 ms: one late heartbeat would cost the leader its office\n  do:  begin at 180 or more",
+            "error E-CONFIG-VALUE: /etc/q/node.toml, line 8: invalid value for `election_ms`\n  why: an election timeout of 150 ms is shorter than 3 heartbeats of 60 ms: one late heartbeat would trigger an election\n  do:  set the lower bound to at least 180",
         ),
         (
             format!("{GOOD}[limits]\nbatch_bytes = 5\n"),
-            "error E-CONFIG-VALUE: /etc/q/node.toml, line 7: `batch_bytes` is refused\n  why: it is from 131072 to 1048576, not 5\n  do:  choose one of these, or leave the key out for 262144",
+            "error E-CONFIG-VALUE: /etc/q/node.toml, line 7: invalid value for `batch_bytes`\n  why: the value must be between 131072 and 1048576, not 5\n  do:  use a value in this range, or omit the key for the default of 262144",
         ),
         (
             format!("{GOOD}threads = 0\n"),
-            "error E-CONFIG-VALUE: /etc/q/node.toml, line 6: `threads` is refused\n  why: it is from 1 to 64, not 0\n  do:  choose one of these, or leave the key out for",
+            "error E-CONFIG-VALUE: /etc/q/node.toml, line 6: invalid value for `threads`\n  why: the value must be between 1 and 64, not 0\n  do:  use a value in this range, or omit the key for the default of",
         ),
         (
             format!("{GOOD}[metrics]\nlisten = \"9464\"\n"),
-            "error E-CONFIG-VALUE: /etc/q/node.toml, line 7: `metrics.listen` is refused\n  why: it is not host:port\n  do:  write it as",
+            "error E-CONFIG-VALUE: /etc/q/node.toml, line 7: invalid value for `metrics.listen`\n  why: the value is not a host:port address\n  do:  use the form",
         ),
         (
             format!("{GOOD}[metrics]\n"),
-            "error E-CONFIG-SYNTAX: /etc/q/node.toml, line 6 is not understood\n  why: missing field `listen`",
+            "error E-CONFIG-SYNTAX: cannot parse /etc/q/node.toml, line 6\n  why: missing field `listen`",
         ),
     ];
     for (text, start) in cases {

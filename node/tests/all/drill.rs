@@ -118,7 +118,7 @@ async fn drilled_site_neither_serves_nor_votes_until_aborted() {
     assert!(cut.is_err(), "connections are cut without a word: {cut:?}");
     assert_eq!(cluster.serves(gone).await, ServingStatus::NotServing);
     let told = cluster.ask(gone, operator, &submission(ADMIN, put_skill("x"))).await;
-    assert!(format!("{told:?}").contains("drill 1 goes on"), "{told:?}");
+    assert!(format!("{told:?}").contains("drill 1 is in progress"), "{told:?}");
     let identity = Identity::load(&cluster.data(here).join("node.identity")).unwrap();
     let mut peer = PeerClient::with_origin(cluster.channel(gone, &identity), origin());
     let vote = peer.vote(VoteRequest::default()).await.unwrap_err();
@@ -201,7 +201,9 @@ async fn drill_aborts_when_quorum_is_lost() {
             let ask = SteerDrillRequest { request, reason, command };
             let mut client = cluster.administration(leads, &cluster.founded.operator);
             let told = client.steer_drill(ask).await.unwrap();
-            format!("{told:?}").contains("too few voters answer elsewhere").then_some(())
+            format!("{told:?}")
+                .contains("too few voters are reachable at other sites")
+                .then_some(())
         })
         .await;
     }

@@ -143,17 +143,17 @@ fn files_from_different_nodes_or_clusters_are_rejected() {
     fs::copy(one.join("node-2/node.identity"), one.join("node-1/node.identity")).unwrap();
     let error = load("node-1");
     assert!(matches!(error, SetupError::Mismatch { .. }));
-    assert!(error.to_string().contains("node.toml is of node 1, but node.identity is of node-2"));
+    assert!(error.to_string().contains("node.toml is for node 1, but node.identity is for node-2"));
 
     fs::copy(two.join("node-2/founding.toml"), one.join("node-2/founding.toml")).unwrap();
     let error = load("node-2");
-    assert!(error.to_string().contains("founding.toml is of cluster"), "{error}");
+    assert!(error.to_string().contains("founding.toml is for cluster"), "{error}");
 
     let path = one.join("node-3/node.toml");
     let text = fs::read_to_string(&path).unwrap().replace("dnipro", "odesa");
     fs::write(&path, text).unwrap();
     let error = load("node-3");
-    assert!(error.to_string().contains("has node 3 at dnipro"), "{error}");
+    assert!(error.to_string().contains("places node 3 at dnipro"), "{error}");
 }
 
 #[test]
@@ -183,16 +183,19 @@ fn invalid_plans_are_rejected() {
         (1..=6).map(|n| format!("[[nodes]]\nsite = \"s{n}\"\naddress = \"a:{n}\"\n")).collect();
     let head = PLAN.split("[[nodes]]").next().unwrap();
     for (text, why) in [
-        (format!("{head}{six}"), "a cluster is founded with 1 to 5 nodes, not 6"),
-        (format!("{head}nodes = []"), "a cluster is founded with 1 to 5 nodes, not 0"),
+        (format!("{head}{six}"), "a cluster must be bootstrapped with 1 to 5 nodes, not 6"),
+        (format!("{head}nodes = []"), "a cluster must be bootstrapped with 1 to 5 nodes, not 0"),
         (
             PLAN.replace("10.0.0.2:7400", "kyiv-1.example:7400"),
-            "line 13: `address` is refused\n  why: kyiv-1.example:7400 is the address of another",
+            "line 13: invalid value for `address`\n  why: kyiv-1.example:7400 is already used by another",
         ),
-        (PLAN.replace("olena", "node-1"), "line 3: `admin` is refused\n  why: node-1 is the name"),
-        (PLAN.replace("lviv", "Львів"), "line 12: `site` is refused"),
-        (PLAN.replace("Three cities", ""), "line 2: `cluster` is refused"),
-        (PLAN.replace("city", "village"), "line 4 is not understood"),
+        (
+            PLAN.replace("olena", "node-1"),
+            "line 3: invalid value for `admin`\n  why: the name node-1 is reserved",
+        ),
+        (PLAN.replace("lviv", "Львів"), "line 12: invalid value for `site`"),
+        (PLAN.replace("Three cities", ""), "line 2: invalid value for `cluster`"),
+        (PLAN.replace("city", "village"), "cannot parse plan.toml, line 4"),
     ] {
         let error = plan(&text).unwrap_err();
         assert!(error.contains(why), "{error}");
@@ -204,7 +207,7 @@ fn plan_warns_if_site_loss_breaks_quorum() {
     assert!(plan(PLAN).unwrap().warnings().is_empty());
     let two_in_kyiv = plan(&PLAN.replace("lviv", "kyiv")).unwrap().warnings();
     assert_eq!(two_in_kyiv.len(), 1);
-    assert!(two_in_kyiv[0].starts_with("without kyiv, which has 2 of 3 nodes"), "{two_in_kyiv:?}");
+    assert!(two_in_kyiv[0].starts_with("site kyiv has 2 of 3 nodes"), "{two_in_kyiv:?}");
     let end = PLAN.rfind("[[nodes]]").unwrap();
     let two_cities = plan(&PLAN[..end]).unwrap().warnings();
     assert_eq!(two_cities.len(), 3);
@@ -220,8 +223,8 @@ fn edited_bootstrap_file_is_rejected() {
     };
     assert_eq!(parse(&text).unwrap(), founded(1).founding);
     for (from, to, why) in [
-        ("node = 2", "node = 7", "founders are numbered from 1 without gaps"),
-        ("cluster = \"", "cluster = \"0", "expected 32 hex digits"),
+        ("node = 2", "node = 7", "initial members must be numbered consecutively from 1"),
+        ("cluster = \"", "cluster = \"0", "expected 32 lower-case hexadecimal digits"),
         ("replay = false", "replay = false\nextra = 1", "unknown field `extra`"),
     ] {
         let error = parse(&text.replacen(from, to, 1)).unwrap_err();

@@ -120,7 +120,7 @@ async fn client_of_another_cluster_is_rejected() {
     assert_eq!(ends.server, Err(HandshakeError::OtherAuthority));
     let refused = ends.client.unwrap_err();
     assert!(refused.to_string().contains("E-PEER-REFUSES"), "{refused}");
-    assert!(refused.to_string().contains("another cluster"), "{refused}");
+    assert!(refused.to_string().contains("as belonging to its cluster"), "{refused}");
 }
 
 /// Builds a client that trusts a CA other than its own issuer, by splicing identity files as an
@@ -163,7 +163,10 @@ async fn client_without_certificate_is_rejected() {
     bare.time_provider = client(&node(&authority, 1), START_MS).time_provider;
     let ends = meet(bare, &node(&authority, 2), 2, START_MS).await;
     assert_eq!(ends.server, Err(HandshakeError::Nameless));
-    assert_eq!(ends.client, Err(HandshakeError::Refused { reason: "it got no certificate" }));
+    assert_eq!(
+        ends.client,
+        Err(HandshakeError::Refused { reason: "the peer received no certificate" })
+    );
 }
 
 #[tokio::test]
@@ -175,7 +178,7 @@ async fn node_other_than_dialled_is_rejected() {
     let HandshakeError::NameMismatch { dialled, shown } = &error else { panic!("{error}") };
     assert!(dialled.starts_with("node-2."), "{dialled}");
     assert!(shown.contains("node-3."), "{shown}");
-    assert!(error.to_string().contains("check the addresses of the members"), "{error}");
+    assert!(error.to_string().contains("check the members' addresses"), "{error}");
 }
 
 #[tokio::test]
@@ -205,7 +208,7 @@ async fn certificate_validity_uses_node_clock() {
             over: true
         }
     );
-    assert!(error.to_string().contains("correct the clock"), "{error}");
+    assert!(error.to_string().contains("correct whichever clock is wrong"), "{error}");
 
     let early = START_MS - DAY_MS;
     let ends = meet(client(&one, early), &two, 2, START_MS).await;

@@ -127,7 +127,8 @@ async fn refused_everywhere(cluster: &Cluster, who: &Identity) {
             refusal.filter(|status| status.code() == Code::PermissionDenied)
         });
         let status = status.await;
-        assert!(status.message().contains("is not good"), "{status}");
+        let why = status.message();
+        assert!(why.contains("has been revoked") || why.contains("is invalid"), "{status}");
     }
 }
 
@@ -158,7 +159,7 @@ async fn issuance_is_idempotent_across_nodes_and_access_follows_roles() {
     let vera = key.identity(certificate.into(), authority.into()).unwrap();
     assert_eq!(vera.principal(), &principal(VERA));
     let refused = look(&cluster, 2, &vera).await.unwrap_err();
-    assert!(refused.message().contains("vera has none"), "{refused}");
+    assert!(refused.message().contains("vera has no roles"), "{refused}");
     grant(&cluster, &[Role::Viewer]).await;
     look(&cluster, 2, &vera).await.unwrap();
     // Only admins can issue certificates, and users cannot take a node's name.

@@ -82,14 +82,14 @@ fn corrupt_file_is_rejected_without_leaking_contents() {
     let secret = good[key_at..].lines().nth(1).unwrap();
 
     for (damage, why) in [
-        (String::new(), "in this order"),
-        ("rubbish".to_owned(), "in this order"),
-        (good[..key_at].to_owned(), "in this order"),
-        (good[..good.len() - 40].to_owned(), "in this order"),
-        (good.replacen(secret, &secret.replace(&secret[3..6], "!!!"), 1), "no PEM"),
-        (good.replace("PRIVATE KEY", "EC PRIVATE KEY"), "neither"),
-        (format!("{}{}", &good[..key_at], &foreign[foreign_key_at..]), "does not belong"),
-        ("x".repeat(70_000), "too large"),
+        (String::new(), "in that order"),
+        ("rubbish".to_owned(), "in that order"),
+        (good[..key_at].to_owned(), "in that order"),
+        (good[..good.len() - 40].to_owned(), "in that order"),
+        (good.replacen(secret, &secret.replace(&secret[3..6], "!!!"), 1), "not valid PEM"),
+        (good.replace("PRIVATE KEY", "EC PRIVATE KEY"), "other than certificates and private keys"),
+        (format!("{}{}", &good[..key_at], &foreign[foreign_key_at..]), "does not match"),
+        ("x".repeat(70_000), "exceeds the size limit"),
     ] {
         node::identity::write_private(&path, damage.as_bytes()).unwrap();
         let error = Identity::load(&path).unwrap_err();
@@ -121,7 +121,7 @@ fn identity_checks_its_validity_period() {
     let identity = node_7(&authority);
     identity.check(1_000_000).unwrap();
     let early = identity.check(999_000).unwrap_err();
-    assert!(early.to_string().contains("not valid yet"), "{early}");
+    assert!(early.to_string().contains("not yet valid"), "{early}");
     assert!(early.to_string().contains("1970-01-01T00:16:40Z"), "{early}");
     let late = identity.check(2_001_000).unwrap_err();
     assert!(late.to_string().contains("has expired"), "{late}");

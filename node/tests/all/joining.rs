@@ -231,7 +231,7 @@ async fn unreachable_node_cannot_join_and_keeps_its_token() {
     let address = std::mem::replace(&mut joiner.address, closed);
     let error = joiner.refused(&token).await;
     assert!(matches!(error, JoinError::Unreachable { .. }), "{error}");
-    assert!(error.to_string().contains(":1 cannot be reached: Connection refused"), "{error}");
+    assert!(error.to_string().contains(":1: Connection refused"), "{error}");
     joiner.address = address;
     joiner.join(&token).await.daemon.stop().await;
 }
@@ -388,7 +388,8 @@ async fn keep_the_last_copy(log: &Path) {
     };
     until("node 1 does not vote", || !votes(&cluster, 1)).await;
     // Without the checks, node 1 would delete the key, and the leader would remove node 1.
-    let kept = || fs::read_to_string(log).unwrap().contains("it stays here until one has");
+    let kept =
+        || fs::read_to_string(log).unwrap().contains("keeps the CA key until a voter has a copy");
     until("node 1 has decided to keep the key", kept).await;
     // The leader still counts node 1 as holding the key while it is briefly unreachable.
     cluster.stop(1).await;

@@ -170,7 +170,7 @@ async fn rejected_leadership_transfer_gives_reason() {
     let (code, words) = cluster.stays(second, Choice::Node(third)).await;
     assert_eq!(code, "leader-stays");
     assert!(
-        words.contains(&format!("node {third} is at {}, which is drain", city(third))),
+        words.contains(&format!("node {third} is at site {}, which is drain", city(third))),
         "{words}"
     );
     let records = audited(&mut watch, is_wish).await;
@@ -180,13 +180,13 @@ async fn rejected_leadership_transfer_gives_reason() {
     answered("it is silent", async || {
         let (code, words) = cluster.stays(second, Choice::Node(third)).await;
         assert_eq!(code, "leader-stays");
-        words.contains(&format!("node {third} does not answer")).then_some(())
+        words.contains(&format!("node {third} is not responding")).then_some(())
     })
     .await;
     assert_eq!(leader(&cluster).await, leads, "who was told so knows who leads");
     let told = |record: &AuditRecord| {
         let refused = record.refused.as_ref().map(|refused| refused.to_string());
-        refused.is_some_and(|words| words.contains("does not answer"))
+        refused.is_some_and(|words| words.contains("is not responding"))
     };
     let mut records = Vec::new();
     while !records.iter().any(told) {
@@ -241,6 +241,6 @@ async fn site_drains_even_without_another_leader_candidate() {
     assert!(matches!(cluster.state(1, "kyiv"), SiteState::Draining | SiteState::Drained));
     let record = audited(&mut watch, is_wish).await.pop().unwrap();
     let words = record.refused.unwrap().to_string();
-    assert_eq!(words, "the leader stays: no other node has a vote there");
+    assert_eq!(words, "the leader stays: the target has no other voter");
     assert_eq!(leader(&cluster).await, 1);
 }

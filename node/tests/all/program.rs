@@ -58,7 +58,7 @@ fn bootstrapped_node_runs_until_signalled() {
     let founded = found(folder.path(), "127.0.0.1:0");
     assert!(founded.status.success(), "{}", text(&founded.stderr));
     assert!(text(&founded.stdout).contains("node-1 goes to 127.0.0.1:7400 at kyiv"));
-    assert!(text(&founded.stderr).contains("without kyiv"));
+    assert!(text(&founded.stderr).contains("no quorum until kyiv recovers"));
 
     for (signal, why) in [("TERM", "SIGTERM"), ("INT", "Ctrl-C")] {
         let mut node = start(folder.path(), &["--log-format", "json"]);
@@ -95,7 +95,7 @@ fn init_on_loopback_explains_what_remote_nodes_need() {
         text(&output.stdout)
     };
     let said = init("alone", &[]);
-    assert!(said.contains("127.0.0.1:7400 is known to this machine alone"), "{said}");
+    assert!(said.contains("127.0.0.1:7400 is reachable only from this machine"), "{said}");
     assert!(said.contains("run `quorumcall node address 1 HOST:PORT`"), "{said}");
     let said = init("named", &["--address", "kyiv-1:7400"]);
     assert!(!said.contains("node address"), "{said}");
@@ -146,7 +146,7 @@ fn repeated_join_rejects_changed_arguments_and_prints_only_json() {
     let same = join("kyiv", &["--address", "127.0.0.1:7400"]);
     assert!(same.status.success(), "{}", text(&same.stderr));
     let message = events(&same.stdout)[1]["fields"]["message"].take();
-    assert_eq!(message, "it had already joined, so the token was not used this time");
+    assert_eq!(message, "the node had already joined, so the token was not used");
 }
 
 #[test]
@@ -201,7 +201,7 @@ fn metrics_address_in_use_fails_before_storage_opens() {
     assert_eq!(output.status.code(), Some(3));
     let error = text(&output.stderr);
     assert!(
-        error.contains("error E-METRICS-IN-USE: metrics cannot be served on 127.0.0.1:"),
+        error.contains("error E-METRICS-IN-USE: cannot serve metrics on 127.0.0.1:"),
         "{error}"
     );
     assert!(error.contains("change `listen` under [metrics] in node.toml"), "{error}");
@@ -212,7 +212,7 @@ fn metrics_address_in_use_fails_before_storage_opens() {
     let output = start(folder.path(), &["--log", "warn"]).wait_with_output().unwrap();
     assert_eq!(output.status.code(), Some(3));
     let error = text(&output.stderr);
-    assert!(error.contains("error E-METRICS-LISTEN: metrics cannot be served on "), "{error}");
+    assert!(error.contains("error E-METRICS-LISTEN: cannot serve metrics on "), "{error}");
 }
 
 fn scrape(mut stream: TcpStream) -> String {
@@ -231,7 +231,7 @@ fn node_logs_metrics_address_and_serves_metrics() {
     let mut node = start(folder.path(), &["--log-format", "json"]);
     let mut log = BufReader::new(node.stderr.take().unwrap());
     let mut line = String::new();
-    while !line.contains("\"metrics are served") {
+    while !line.contains("\"serving metrics") {
         line.clear();
         assert_ne!(log.read_line(&mut line).unwrap(), 0, "it ended");
     }
@@ -405,7 +405,7 @@ fn expired_node_certificate_is_reissued_or_self_renewed() {
     while !said.contains("the node listens") {
         assert_ne!(log.read_line(&mut said).unwrap(), 0, "it ended: {said}");
     }
-    assert!(said.contains("it was renewed"), "{said}");
+    assert!(said.contains("renewed the node certificate"), "{said}");
     assert!(Identity::load(&file).unwrap().check(SystemClock.now_ms()).is_ok());
     node.kill().unwrap();
     node.wait().unwrap();
@@ -426,5 +426,5 @@ fn stop_at_end_of_input_stops_node_on_eof() {
     drop(node.stdin.take());
     assert_eq!(node.wait().unwrap().code(), Some(0));
     log.read_to_string(&mut said).unwrap();
-    assert!(said.contains("the end of standard input"), "{said}");
+    assert!(said.contains("end of standard input"), "{said}");
 }

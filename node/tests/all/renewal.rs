@@ -209,7 +209,7 @@ async fn only_current_members_can_renew_their_own_certificate() {
     assert_eq!(refused.code(), Code::InvalidArgument, "{refused}");
     let wiped = Asker::new(marker(2, 7), on_disk(&lviv.folder), (1, one.clone()));
     let refused = wiped.ask(request()).await.unwrap_err();
-    assert!(refused.message().contains("another disk"), "{refused}");
+    assert!(refused.message().contains("is not the one it joined with"), "{refused}");
     let as_one = Asker::new(marker(1, one.incarnation), on_disk(&lviv.folder), (1, one.clone()));
     assert_eq!(as_one.ask(request()).await.unwrap_err().code(), Code::PermissionDenied);
     // A non-voter does not issue certificates.

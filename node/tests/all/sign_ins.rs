@@ -117,8 +117,8 @@ async fn only_ssh_login_secret_replaces_client_certificate() {
     let by_ssh = format!("session {BY_SSH}");
     is_told(&by_ssh, "ok\n").await;
     for line in [&format!("session {SECRET}"), BY_SSH, "session ", ""] {
-        is_told(line, "refused this is no log-in by SSH\n").await;
+        is_told(line, "refused the request does not come from an SSH login\n").await;
     }
     cluster.reply(1, VERA, DutyCommand::SignOut { session: key_of(BY_SSH.as_bytes()) }).await;
-    is_told(&by_ssh, "over this session is over\n").await;
+    is_told(&by_ssh, "over this session has ended\n").await;
 }

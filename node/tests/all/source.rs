@@ -33,7 +33,7 @@ async fn foreign_or_wrong_family_source_is_rejected_with_reason() {
     };
     // No machine has this address (RFC 5737).
     let said = words("192.0.2.1").await;
-    assert!(said.starts_with("cannot come from 192.0.2.1: "), "{said}");
+    assert!(said.starts_with("failed to bind source address 192.0.2.1: "), "{said}");
     let said = words("::1").await;
-    assert_eq!(said, format!("{to} has no address of the kind of ::1"));
+    assert_eq!(said, format!("{to} has no address in the same family as ::1"));
 }

@@ -115,8 +115,8 @@ async fn feature_level_rises_once_all_nodes_support_it() {
     let mut cluster = Cluster::found_as(How { rules: 1, ..How::default() }).await;
     assert_eq!(cluster.version(1), 1);
     cluster.all_know(1, [Some(1); 3]).await;
-    let words = cluster.waits(2, "no program here knows version 2").await;
-    assert!(!words.contains("node"), "{words}");
+    let words = cluster.waits(2, "no node supports feature level 2").await;
+    assert!(!words.contains("waits for"), "{words}");
 
     // Two of three nodes run the new software.
     for number in [1, 2] {
@@ -189,7 +189,7 @@ async fn node_below_cluster_feature_level_stops_until_upgraded() {
             failed.unwrap()
         }
     };
-    for part in ["goes by version 2 of the rules, this program knows version 1", "newer program"] {
+    for part in ["at feature level 2, but this binary supports only level 1", "upgrade this node"] {
         assert!(why.contains(part), "{why}");
     }
     let others: Vec<u64> = (1..=3).filter(|number| *number != older).collect();

@@ -52,7 +52,7 @@ async fn rolled_back_voter_catches_up_and_restores_fault_tolerance() {
     fs::rename(&older, &data).unwrap();
     cluster.start(back).await;
     let text = alarm(&cluster, leads, &format!("disk-went-back:{back}")).await;
-    assert!(text.contains("went back in time"), "{text}");
+    assert!(text.contains("disk rollback"), "{text}");
     cluster.agree().await;
 
     // The two remaining nodes form a quorum.

@@ -350,7 +350,7 @@ mod tests {
         let error = PAYLOADS.read(&next[..]).unwrap_err();
         assert_eq!(
             error.to_string(),
-            "a log payload is of version 2; this program knows version 1"
+            "log payload has format version 2; this release supports version 1"
         );
     }
 }

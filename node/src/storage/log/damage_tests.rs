@@ -335,7 +335,7 @@ async fn missing_log_is_not_treated_as_new() {
     fs::remove_dir_all(disk.root().join(LOG_DIR)).unwrap();
     let error = open(&disk).err().unwrap();
     assert_eq!(error.code(), "E-LOG-DAMAGED");
-    assert!(error.to_string().contains("what came after is gone"), "{error}");
+    assert!(error.to_string().contains("its tail is missing"), "{error}");
 }
 
 #[tokio::test]
@@ -378,5 +378,5 @@ async fn newer_log_version_is_rejected_with_explanation() {
     fs::write(path, &bytes).unwrap();
     let error = open(&disk).err().unwrap();
     assert_eq!(error.code(), "E-NEWER-FORMAT");
-    assert!(error.to_string().contains("version 2; this one knows version 1"), "{error}");
+    assert!(error.to_string().contains("version 2; this release supports version 1"), "{error}");
 }

@@ -396,7 +396,7 @@ mod tests {
         end(&log, &Err(io::Error::other("the disk is gone")));
         assert_eq!(synced.await.expect_err("a failure").to_string(), "the disk is gone");
         let refused = log.save_vote(&vote(2)).await.expect_err("a log that has failed");
-        assert_eq!(refused.to_string(), "the log failed before: the disk is gone");
+        assert_eq!(refused.to_string(), "an earlier log write failed: the disk is gone");
     }
 
     #[tokio::test]
@@ -410,7 +410,7 @@ mod tests {
         end(&log, &Err(io::Error::other("the disk is full")));
         drop(log.shared.request(vec![flushed], 0));
         let failure = told.await.expect("an answer").expect_err("a failure");
-        assert_eq!(failure.to_string(), "the log failed before: the disk is full");
+        assert_eq!(failure.to_string(), "an earlier log write failed: the disk is full");
     }
 
     #[tokio::test]

@@ -316,6 +316,6 @@ mod tests {
         shared.broken.note(&io::Error::other("the disk is gone"));
         drop(in_use);
         let error = block_on(synced).expect_err("a failure").to_string();
-        assert_eq!(error, "the log failed before: the disk is gone");
+        assert_eq!(error, "an earlier log write failed: the disk is gone");
     }
 }

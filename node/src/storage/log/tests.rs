@@ -304,5 +304,5 @@ async fn sync_waiter_is_notified_when_writer_stops() {
     let times = Arc::new(flush_times());
     drop(flushed::Flushed::<TokioRuntime>::new(IOFlushed::signal(tell), Default::default(), times));
     let told: io::Result<()> = told.await.unwrap();
-    assert_eq!(told.unwrap_err().to_string(), "the writer of the log has stopped");
+    assert_eq!(told.unwrap_err().to_string(), "the log writer has stopped");
 }

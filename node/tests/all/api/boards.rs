@@ -438,7 +438,7 @@ async fn dashboards_per_node_are_limited() {
     }
     let refused = Board::try_open(&centre, 1, "vera", None).await.err().unwrap();
     assert_eq!(refused.code(), Code::Unavailable, "{refused}");
-    assert!(refused.message().contains("64 boards"), "{refused}");
+    assert!(refused.message().contains("64 dashboard streams"), "{refused}");
     Board::open(&centre, 2, None).await.next().await;
     // Closing a dashboard frees a slot.
     boards.pop();

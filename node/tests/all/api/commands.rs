@@ -182,7 +182,7 @@ async fn unauthorised_and_invalid_calls_are_rejected_with_reasons() {
     let words = denied(centre.contacts(2, "vera").enqueue(call("c1", "billing"))).await;
     assert_eq!(words, format!("{path}; vera has viewer"));
     let words = denied(centre.contacts(2, "nobody").enqueue(call("c1", "billing"))).await;
-    assert_eq!(words, format!("{path}; nobody has none that this node knows of"));
+    assert_eq!(words, format!("{path}; nobody has no roles known to this node"));
     denied(centre.reads(1, "edge").get_cluster(api::GetClusterRequest::default())).await;
     denied(centre.reads(1, "anna").get_cluster(api::GetClusterRequest::default())).await;
     denied(centre.watches(1, "edge").watch(api::WatchRequest::default())).await;
@@ -222,9 +222,9 @@ async fn unauthorised_and_invalid_calls_are_rejected_with_reasons() {
     invalid(reads.list_queues(list)).await;
     let list = api::ListAgentsRequest { presence: Some("gone".into()), ..Default::default() };
     let words = invalid(reads.list_agents(list)).await;
-    assert_eq!(words, "a presence is one of: offline, ready, not-ready, unreachable");
+    assert_eq!(words, "presence must be one of: offline, ready, not-ready, unreachable");
     let list = api::ListAgentsRequest { page_size: 1_001, ..Default::default() };
-    assert_eq!(invalid(reads.list_agents(list)).await, "a page has at most 1000 rows");
+    assert_eq!(invalid(reads.list_agents(list)).await, "the page size must be at most 1000 rows");
     let list = api::ListContactsRequest { stage: Some("lost".into()), ..Default::default() };
     invalid(reads.list_contacts(list)).await;
     let list = api::ListContactsRequest { text: "x".repeat(201), ..Default::default() };

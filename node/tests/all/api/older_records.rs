@@ -368,7 +368,7 @@ async fn corrupt_record_file_marks_results_incomplete() {
     };
     answered("its record may be missing", async || {
         let status = centre.reads(3, "vera").get_contact(lost.clone()).await.unwrap_err();
-        unsure(status, "records of the past")
+        unsure(status, "still receiving historical records")
     })
     .await;
     let not_yet = |answer: Response<api::Answer>, why: &str| {
@@ -384,7 +384,7 @@ async fn corrupt_record_file_marks_results_incomplete() {
     let ask = api::PlayRecordingRequest { contact, phone, ..Default::default() };
     answered("its recording may be missing", async || {
         let answer = centre.administration(3, "lina").play_recording(ask.clone()).await.ok()?;
-        not_yet(answer, "records of the past")
+        not_yet(answer, "still receiving historical records")
     })
     .await;
     let ask = api::PlayRecordingRequest { contact: "c-1".into(), ..ask };
@@ -396,7 +396,10 @@ async fn corrupt_record_file_marks_results_incomplete() {
     let mut seat = SeatClient::with_origin(centre.channel(3, "anna"), origin());
     let past = api::GetReturnedRequest { contact: "c-0".into() };
     answered("she may have had it", async || {
-        unsure(seat.get_returned(past.clone()).await.unwrap_err(), "records of the past")
+        unsure(
+            seat.get_returned(past.clone()).await.unwrap_err(),
+            "still receiving historical records",
+        )
     })
     .await;
     let day = patiently(async || seat.get_day(api::GetDayRequest {}).await).await;
@@ -435,7 +438,7 @@ async fn corrupt_record_file_marks_results_incomplete() {
     }
     answered("it cannot read its records", async || not_yet(erase(1).await.ok()?, "records")).await;
     // Other queries that need the records also set `RETRY_AFTER`.
-    let unreadable = "records of this node cannot be read";
+    let unreadable = "cannot read this node's records";
     let one = api::GetContactRequest { linearizable: true, contact: "c-2".into() };
     answered("nor the contact's", async || {
         unsure(centre.reads(1, "vera").get_contact(one.clone()).await.unwrap_err(), unreadable)

@@ -145,7 +145,7 @@ async fn plan_steps_are_previewed_together() {
         [Some(&queued)]
     );
     let longer = api::PreviewRequest { after_ms: 60_001, ..ask([to("anna", "loans")]) };
-    assert!(invalid(centre.preview("sasha", longer)).await.contains("60000 ms at most"));
+    assert!(invalid(centre.preview("sasha", longer)).await.contains("at most 60000 ms"));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -249,7 +249,7 @@ async fn invalid_session_requests_are_rejected_with_reason() {
     let anna = cluster.channel(1, &cluster.identity("anna"));
     let status = refused(anna.clone(), Ask::Ready(Ready {})).await;
     assert_eq!(status.code(), Code::InvalidArgument);
-    assert_eq!(status.message(), "the first message is `open`");
+    assert_eq!(status.message(), "the first message must be `open`");
     let status = refused(anna.clone(), open("Anna Petrivna")).await;
     assert_eq!(status.code(), Code::InvalidArgument, "{status}");
     let gateway = cluster.channel(1, &cluster.identity(DESK));

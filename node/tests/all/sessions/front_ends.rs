@@ -159,7 +159,7 @@ async fn invalid_ingress_requests_are_rejected_with_reason() {
     let channel = cluster.channel(1, &cluster.identity(EDGE));
     let first = Report::Command(stored::ContactCommand { command: Some(enqueue("c-1")) });
     let status = not_attached(channel.clone(), first).await;
-    assert_eq!(status.message(), "the first message is `attach`");
+    assert_eq!(status.message(), "the first message must be `attach`");
     let many: Vec<String> = (0..1_001).map(|n| format!("c-{n}")).collect();
     let many: Vec<&str> = many.iter().map(String::as_str).collect();
     let status = not_attached(channel.clone(), as_ingress(EDGE, &many)).await;

@@ -232,23 +232,23 @@ pub(super) mod tests {
     #[test]
     fn foreign_expired_and_malformed_tokens_are_rejected() {
         for (other, words) in [
-            (json!({ "iss": "https://id.example.net" }), "is by"),
-            (json!({ "aud": "wiki" }), "is for wiki"),
-            (json!({ "aud": ["desk", "wiki"] }), "is for desk, wiki"),
-            (json!({ "azp": "wiki" }), "is for"),
+            (json!({ "iss": "https://id.example.net" }), "unexpected issuer"),
+            (json!({ "aud": "wiki" }), "unexpected audience: wiki"),
+            (json!({ "aud": ["desk", "wiki"] }), "unexpected audience: desk, wiki"),
+            (json!({ "azp": "wiki" }), "unexpected audience"),
             (json!({ "exp": NOW_MS / 1_000 - 61 }), "clocks"),
             (json!({ "exp": null }), "clocks"),
             (json!({ "nonce": "other" }), "another browser"),
-            (json!({ "preferred_username": null }), "no claim"),
+            (json!({ "preferred_username": null }), "did not return the claim"),
             (json!({ "preferred_username": "olena@example.net" }), "`domain`"),
-            (json!({ "preferred_username": "Олена" }), "no name here"),
+            (json!({ "preferred_username": "Олена" }), "not a valid user name"),
         ] {
             let refused = read(&other).expect_err("refused");
             assert!(refused.contains(words), "{other}: {refused}");
         }
         for token in ["", "a.b", "a.b.c", "e30.e30.c2ln.x.y"] {
             let refused = Claims::read(token, &provider(), None, NOW_MS).expect_err("refused");
-            assert!(refused.contains("understood"), "{refused}");
+            assert!(refused.contains("cannot be parsed"), "{refused}");
         }
     }
 

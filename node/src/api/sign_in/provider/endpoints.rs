@@ -94,7 +94,7 @@ mod tests {
         assert_eq!(good.token_endpoint, "https://id.example/tokens");
         assert_eq!(good.end_session_endpoint, None);
         let other = read(&of("https://id.example", "https://id.example/tokens")).unwrap_err();
-        assert!(other.contains("calls itself"), "{other}");
+        assert!(other.contains("names the issuer"), "{other}");
         let open = read(&of(ISSUER, "http://id.example/tokens")).unwrap_err();
         assert!(open.contains("HTTPS"), "{open}");
         let missing = Endpoints::read(ISSUER, StatusCode::NOT_FOUND, b"").unwrap_err();

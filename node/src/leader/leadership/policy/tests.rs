@@ -230,7 +230,7 @@ fn leader_leaves_drained_site_immediately() {
     scene.voter(3).behind = 1_000;
     assert_eq!(scene.next(), None);
     let why = scene.sight().stuck().unwrap().to_string();
-    assert_eq!(why, "node 3 is 1000 entries behind; node 4 does not answer");
+    assert_eq!(why, "node 3 is 1000 log entries behind; node 4 is not responding");
 }
 
 #[test]
@@ -287,20 +287,20 @@ fn rejected_transfer_explains_why() {
     let mut scene = away();
     scene.voter(2).answers = false;
     scene.voter(3).clock_is_right = false;
-    assert_eq!(scene.stays(node(2)), "node 2 does not answer");
-    assert_eq!(scene.stays(node(3)), "the clock of node 3 is wrong, or not known");
-    assert_eq!(scene.stays(node(9)), "node 9 has no vote");
-    assert_eq!(scene.stays(LeaderChoice::Site(site("odesa"))), "no other node has a vote there");
-    let both = "node 2 does not answer; the clock of node 3 is wrong, or not known";
+    assert_eq!(scene.stays(node(2)), "node 2 is not responding");
+    assert_eq!(scene.stays(node(3)), "the clock of node 3 is skewed or unverified");
+    assert_eq!(scene.stays(node(9)), "node 9 is not a voter");
+    assert_eq!(scene.stays(LeaderChoice::Site(site("odesa"))), "the target has no other voter");
+    let both = "node 2 is not responding; the clock of node 3 is skewed or unverified";
     assert_eq!(scene.stays(LeaderChoice::NotNode(acd::ids::NodeId(1))), both);
     scene.voter(2).answers = true;
     scene.voter(2).behind = 4_711;
-    assert_eq!(scene.stays(node(2)), "node 2 is 4711 entries behind");
+    assert_eq!(scene.stays(node(2)), "node 2 is 4711 log entries behind");
     scene.voter(2).behind = 0;
     scene.drain("kyiv");
-    assert!(scene.stays(node(2)).starts_with("node 2 is at kyiv, which is drain"));
+    assert!(scene.stays(node(2)).starts_with("node 2 is at site kyiv, which is drain"));
     scene.is_settled = false;
-    assert_eq!(scene.stays(node(2)), "the membership is being changed");
+    assert_eq!(scene.stays(node(2)), "a membership change is in progress");
 }
 
 #[test]
@@ -309,7 +309,7 @@ fn rejection_reason_fits_audit_label() {
     let stays = Stays::Nobody(nobody.collect());
     assert!(stays.to_string().len() > LABEL_BYTES_MAX);
     assert!(stays.to_string().starts_with(stays.label().as_str()));
-    assert_eq!(Stays::Nobody(Vec::new()).label().as_str(), "no other node has a vote there");
+    assert_eq!(Stays::Nobody(Vec::new()).label().as_str(), "the target has no other voter");
 }
 
 #[test]

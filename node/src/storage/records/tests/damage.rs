@@ -53,7 +53,7 @@ fn corrupt_byte_affects_only_its_segment() {
         file.write_all_at(&[good[at] ^ 0x08], at as u64).unwrap();
         let error = store.records(0..=3).unwrap_err();
         assert_eq!(error.code(), "E-SEGMENT-DAMAGED", "byte {at}");
-        assert!(error.to_string().contains("let the node fetch it from a peer"), "{error}");
+        assert!(error.to_string().contains("the node fetches it from a peer"), "{error}");
         assert_eq!(store.records(2..=3).unwrap(), of(2..=3));
         // No search returns a wrong record.
         for n in 0..4 {

@@ -212,7 +212,7 @@ fn searches_are_rejected_during_background_indexing() {
     drop(store);
     let store = in_files(&folder);
     let refused = store.find(&query(By::Time)).unwrap_err();
-    assert!(refused.to_string().contains("2 files are left"), "{refused}");
+    assert!(refused.to_string().contains("2 files remaining"), "{refused}");
     assert!(store.tend().unwrap());
     assert!(store.find(&query(By::Audit)).is_err());
     // Writing new segments does not unblock searches.
