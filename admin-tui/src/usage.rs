@@ -174,7 +174,7 @@ mod tests {
                 "помилка: невідомий аргумент «--linear»\n\n  \
                  порада: можливо, малося на увазі --linearizable\n\n\
                  Використання:{usage}\n\n\
-                 Докладніше розкаже --help.\n"
+                 Докладніше: --help.\n"
             )
         );
         let missing = printed(Language::Russian, "quorumcall site show");

@@ -138,8 +138,8 @@ mod tests {
         assert_eq!((teams(0), teams(1)), (Some(2), None));
         assert_eq!(SignInEntry::from_config(&config).to_config().as_ref(), Ok(&config));
         for (only, why) in [
-            ("{ leads = {} }", "the limit names nothing"),
-            ("{ staff = { teams = [\"night\"] } }", "a group without roles has a limit"),
+            ("{ leads = {} }", "the limit is empty"),
+            ("{ staff = { teams = [\"night\"] } }", "a group without roles cannot have a limit"),
         ] {
             let refused = with(only).expect_err("refused").to_string();
             assert!(refused.ends_with(why), "{refused}");

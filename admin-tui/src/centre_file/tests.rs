@@ -288,12 +288,20 @@ fn commands_are_in_dependency_order() {
 fn errors_report_line_and_expected_value() {
     let cases = [
         ("[[queue]]\nid = \"ps\"\nname = \"x\"\nwarp_up = \"5s\"\n", 4, "unknown field `warp_up`"),
-        ("[[queue]]\nid = \"PS\"\nname = \"x\"\n", 2, "\"PS\" is not a queue id: write at most 63"),
-        ("[[queue]]\nid = \"ps\"\n\nname = \"\"\n", 4, "write 1 to 200 bytes"),
+        (
+            "[[queue]]\nid = \"PS\"\nname = \"x\"\n",
+            2,
+            "\"PS\" is not a valid queue id: expected up to 63",
+        ),
+        ("[[queue]]\nid = \"ps\"\n\nname = \"\"\n", 4, "expected 1 to 200 bytes"),
         ("[[queue]]\nid = \"ps\"\nname = \"x\"\nwrap_up = \"5\"\n", 4, "such as \"20s\""),
-        ("[[queue]]\nid = \"ps\"\nname = \"x\"\nwrap_up = 5\n", 4, "expected a string"),
+        ("[[queue]]\nid = \"ps\"\nname = \"x\"\nwrap_up = 5\n", 4, "expected a quoted string"),
         ("[[queue]]\nid = \"ps\"\nname = \"x\"\nchannels = [\"fax\"]\n", 4, "one of voice, chat"),
-        ("[[queue]]\nid = \"ps\"\nname = \"x\"\nhead_starts = { 10 = \"1s\" }", 4, "write 0 to 9"),
+        (
+            "[[queue]]\nid = \"ps\"\nname = \"x\"\nhead_starts = { 10 = \"1s\" }",
+            4,
+            "expected 0 to 9",
+        ),
         (
             "[[queue]]\nid = \"ps\"\nname = \"x\"\noverflow = \"drop\"\n",
             4,
@@ -303,7 +311,7 @@ fn errors_report_line_and_expected_value() {
         ("[[site]]\nid = \"a\"\nname = \"x\"\nreturn_after = \"never\"\n", 4, "or \"by-hand\""),
         ("[[site]]\nid = \"a\"\nname = \"x\"\nisland = \"by-hand\"\n", 4, "or \"never\""),
         ("[[principal]]\nid = \"a\"\nroles = [\"node\"]\n", 3, "one of viewer, supervisor"),
-        ("[settings]\nday_starts = [\"noon\"]\n", 2, "write date, time and offset"),
+        ("[settings]\nday_starts = [\"noon\"]\n", 2, "expected a date, time and offset"),
         ("[[site]]\nid = \"a\nname = \"x\"\n", 2, ""),
         ("[[city]]\nid = \"a\"\n", 1, "unknown field `city`"),
     ];
@@ -323,8 +331,11 @@ fn errors_are_localised() {
         let typed = "5".parse::<Duration>().expect_err("no unit");
         (error(&text).to_string(), typed.to_string())
     });
-    assert!(told.starts_with("рядок 4, ") && told.contains("\"5\" — не тривалість"), "{told}");
-    assert!(typed.starts_with("\"5\" — не тривалість"), "{typed}");
+    assert!(
+        told.starts_with("рядок 4, ") && told.contains("некоректна тривалість \"5\""),
+        "{told}"
+    );
+    assert!(typed.starts_with("некоректна тривалість \"5\""), "{typed}");
     let text = format!("{MINIMAL_QUEUE}wrapup = \"5s\"\n");
     let told = language::Language::Ukrainian.within(|| error(&text).to_string());
     assert!(told.starts_with("рядок 4, ") && told.contains(": «unknown field `wrapup`"), "{told}");
@@ -333,13 +344,19 @@ fn errors_are_localised() {
 #[test]
 fn validation_errors_name_the_entry() {
     let text = format!("{MINIMAL_QUEUE}length_max = 0\n");
-    assert_eq!(error(&text).to_string(), "queue ps: length_max is 0, must be 1 to 100000");
+    assert_eq!(
+        error(&text).to_string(),
+        "queue ps: length_max is 0, but must be between 1 and 100000"
+    );
     let text = format!("{MINIMAL_QUEUE}{MINIMAL_QUEUE}");
-    assert_eq!(error(&text).to_string(), "queue ps is there twice");
+    assert_eq!(error(&text).to_string(), "queue ps is defined twice");
     let agent = "[[site]]\nid = \"kyiv\"\nname = \"Kyiv\"\n\
                  [[agent]]\nid = \"anna\"\nname = \"Anna\"\nhome_site = \"kyiv\"\n";
     let text = format!("{agent}skills = {{ english = 11 }}\n");
-    assert_eq!(error(&text).to_string(), "agent anna: skill level is 11, must be 1 to 10");
+    assert_eq!(
+        error(&text).to_string(),
+        "agent anna: skill level is 11, but must be between 1 and 10"
+    );
 }
 
 #[test]
@@ -347,8 +364,8 @@ fn customer_attributes_are_limited_and_unique() {
     let error = |names: &str| error(&format!("[settings]\ncustomer_attributes = {names}\n"));
     let many = format!("[{}]", (0..9).map(|n| format!("\"id-{n}\",")).collect::<String>());
     for (names, words) in [
-        (many.as_str(), "no more than 8 attributes that name customers"),
-        ("[\"account\", \"account\"]", "attribute account is named twice"),
+        (many.as_str(), "limit exceeded: at most 8 attributes that identify customers"),
+        ("[\"account\", \"account\"]", "attribute account is listed more than once"),
     ] {
         assert_eq!(error(names).to_string(), format!("settings: {words}"));
     }
@@ -357,10 +374,16 @@ fn customer_attributes_are_limited_and_unique() {
 #[test]
 fn numbering_plan_is_validated() {
     for (numbers, words) in [
-        ("{ country = \"+380\" }", "a country code has 1 to 3 digits, the first of them not 0"),
+        (
+            "{ country = \"+380\" }",
+            "a country code must have 1 to 3 digits and must not start with 0",
+        ),
         ("{ country = \"380\", national = \"*\" }", "have at most 5 digits"),
         ("{ country = \"380\", area = \"044\" }", "44, not 044"),
-        ("{ country = \"48\", local_digits = 16 }", "local_digits is 16, must be 0 to 15"),
+        (
+            "{ country = \"48\", local_digits = 16 }",
+            "local_digits is 16, but must be between 0 and 15",
+        ),
     ] {
         let told = error(&format!("[settings]\nnumbers = {numbers}\n")).to_string();
         assert!(told.starts_with("settings: ") && told.ends_with(words), "{told}");
@@ -373,9 +396,9 @@ fn unsafe_crm_urls_are_rejected() {
     for (fields, words) in [
         ("card_url = \"http://crm.example/{from}\"", "https://"),
         ("card_url = \"https://{from}/\"", "braces"),
-        ("lookup_url = \"https://crm.example/a b\"", "no spaces"),
-        ("card = \"frame\"", "card needs card_url"),
-        ("lookup_within = \"1s\"", "need lookup_url"),
+        ("lookup_url = \"https://crm.example/a b\"", "must not contain spaces"),
+        ("card = \"frame\"", "card requires card_url"),
+        ("lookup_within = \"1s\"", "require lookup_url"),
         ("lookup_url = \"http://crm.example/\"", "plain HTTP"),
         ("lookup_url = \"https://crm.example/\"\nlookup_within = \"6s\"", "is 6000"),
     ] {
@@ -404,7 +427,7 @@ fn dangling_references_are_rejected() {
     let nowhere = "[[agent]]\nid = \"anna\"\nname = \"Anna\"\nhome_site = \"kyiv\"\n";
     assert_eq!(
         error(nowhere).to_string(),
-        "agent anna names the site kyiv, which is not in the file"
+        "agent anna refers to site kyiv, which is not defined in the file"
     );
     let phone = |phone: &str| {
         let site = "[[site]]\nid = \"kyiv\"\nname = \"Kyiv\"\n";
@@ -412,29 +435,29 @@ fn dangling_references_are_rejected() {
     };
     assert_eq!(
         error(&phone("{ name = \"201\", site = \"odesa\" }")).to_string(),
-        "agent anna names the site odesa, which is not in the file"
+        "agent anna refers to site odesa, which is not defined in the file"
     );
     assert!(error(&phone("201")).to_string().contains("{ name ="), "{}", error(&phone("201")));
-    assert!(error(&phone("\"2 01\"")).to_string().contains("1 to 64 of A-Z"));
+    assert!(error(&phone("\"2 01\"")).to_string().contains("1 to 64 characters from A-Z"));
     let nowhere = "[[principal]]\nid = \"edge\"\nroles = [\"ingress\"]\nsite = \"kyiv\"\n";
     assert_eq!(
         error(nowhere).to_string(),
-        "principal edge names the site kyiv, which is not in the file"
+        "principal edge refers to site kyiv, which is not defined in the file"
     );
     let limited = |only: &str| {
         error(&format!("[[principal]]\nid = \"vera\"\nroles = []\nonly = {only}\n")).to_string()
     };
     assert_eq!(
         limited("{ queues = [\"loans\"] }"),
-        "principal vera names the queue loans, which is not in the file"
+        "principal vera refers to queue loans, which is not defined in the file"
     );
-    assert!(limited("{}").ends_with("the limit names nothing"), "{}", limited("{}"));
+    assert!(limited("{}").ends_with("the limit is empty"), "{}", limited("{}"));
     let of_group = "[settings.sign_in]\nname = \"ID\"\nissuer = \"https://id.example\"\n\
                     client = \"desk\"\nroles = { leads = [\"supervisor\"] }\n\
                     only = { leads = { sites = [\"odesa\"] } }\n";
     assert_eq!(
         error(of_group).to_string(),
-        "group leads names the site odesa, which is not in the file"
+        "group leads refers to site odesa, which is not defined in the file"
     );
 }
 
@@ -496,7 +519,7 @@ fn all_duration_fields_are_listed_for_json() {
     for table in ["[[queue]]", "[[agent]]"] {
         for field in fields_of(table) {
             let refused = error(&format!("{table}\n{field} = \"none\"\n")).to_string();
-            if refused.contains("is no duration") {
+            if refused.contains("invalid duration") {
                 assert!(written::DURATION_FIELDS.contains(&&*field), "{table}: {field}");
             }
         }

@@ -254,12 +254,12 @@ mod tests {
         use stored::amendment::What;
         let node = Node::start();
         let nobody = node.run(&["customer", "show", "0441234567"]).ok().out;
-        assert!(nobody.contains("+ and its country code"), "{nobody}");
+        assert!(nobody.contains("+ and the country code"), "{nobody}");
         node.inside().boards.alike = vec![caller("+380441234567"), caller("+380671234567")];
         for ending in ["(044) 123-45-67", "4567", "41234567"] {
             let alike = node.run(&["customer", "show", ending]).ok().out;
             assert!(alike.contains("+380441234567"), "{alike}");
-            assert!(alike.contains(&format!("NOBODY is known as {ending}: these")), "{alike}");
+            assert!(alike.contains(&format!("No exact match for {ending}: showing")), "{alike}");
             assert_eq!(alike.contains("+380671234567"), ending == "4567", "{alike}");
         }
         let report = ["report", "contacts", "--customer", "4567"];

@@ -219,15 +219,24 @@ mod tests {
         }
         for wrong in ["", "18", "18:0", "25:00", "+8:00", "0s", "8d", "soon", "tomorrow", "-1:30"] {
             let why = parse(wrong).expect_err(wrong);
-            assert!(why.starts_with("write 1m to 7d, or when it ends: 18:00"), "{why}");
+            assert!(
+                why.starts_with("expected a duration from 1m to 7d, or an end time such as 18:00"),
+                "{why}"
+            );
         }
     }
 
     #[test]
     fn past_or_distant_end_is_rejected() {
         for (text, why) in [
-            ("2027-02-01T09:59", "2027-02-01 09:59:00Z has passed: it is 2027-02-01 10:00:00Z now"),
-            ("2027-02-09T10:00", "2027-02-09 10:00:00Z is in 8d, and it can be in 1m to 7d"),
+            (
+                "2027-02-01T09:59",
+                "2027-02-01 09:59:00Z is in the past; the current time is 2027-02-01 10:00:00Z",
+            ),
+            (
+                "2027-02-09T10:00",
+                "2027-02-09 10:00:00Z is 8d from now, outside the allowed range of 1m to 7d",
+            ),
         ] {
             let failure = parse(text).expect("a time").begin(NOW).expect_err(text);
             assert_eq!((failure.code, failure.why.as_str()), (ErrorCode::Precondition, why));

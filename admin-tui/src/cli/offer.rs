@@ -147,8 +147,8 @@ mod tests {
         };
         assert_eq!(
             text(reason),
-            "fits from step 1, grade 2 for the queue, any site would do, of equals the longest \
-             idle (since number 36834)"
+            "eligible from step 1, grade 2 in the queue, no site preference, longest \
+             idle among equally ranked agents (since entry 36834)"
         );
         assert_eq!(
             text(stored::OfferReason {
@@ -159,8 +159,9 @@ mod tests {
                 strategy: Strategy::LeastOccupied.into(),
                 key: 412_500,
             }),
-            "the agent it waited for; fits from step 2, named, without serving the queue, at \
-             another site, for its own had its time, of equals the least occupied (41.25 %)"
+            "preferred agent; eligible from step 2, requested by name, does not serve the queue, at \
+             another site, after the local wait expired, lowest occupancy among equally ranked \
+             agents (41.25%)"
         );
         assert!(Reason::of(None).is_none());
     }

@@ -90,7 +90,7 @@ mod tests {
         let node = Node::at_work();
         let play = ["recording", "play", "c-1", "--phone", "7001", "--reason", "complaint"];
         let none = node.run(&play);
-        assert!(none.err.contains("there is no recording of c-1"), "{}", none.err);
+        assert!(none.err.contains("recording of c-1 not found"), "{}", none.err);
         {
             let mut inside = node.inside();
             let kyiv = SiteId::new("kyiv").expect("an id");
@@ -110,7 +110,7 @@ mod tests {
             inside.must("edge", ContactCommand::SetRecording { contact, reference });
         }
         let ran = node.run(&play).ok();
-        assert_eq!(ran.out, "7001 rings, and plays the recording of c-1\n");
+        assert_eq!(ran.out, "ringing 7001 to play the recording of c-1\n");
         let ran = node.run(&[&play[..], &["--site", "kyiv", "-o", "json"]].concat()).ok();
         is_documented(&ran.json());
         let at: Vec<_> = node

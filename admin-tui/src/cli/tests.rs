@@ -89,7 +89,7 @@ fn run_unattended(node: &Node, line: &str, meanwhile: impl FnMut()) -> (String, 
 fn audit_list_reads_all_pages() {
     let ran = node().run(&["audit", "list", "--since", "1d"]).ok();
     assert!(ran.out.contains("site return lviv"), "{}", ran.out);
-    assert!(ran.out.contains("REFUSED stale-revision"), "{}", ran.out);
+    assert!(ran.out.contains("REJECTED stale-revision"), "{}", ran.out);
     assert!(!ran.out.contains('\u{202e}'), "{}", ran.out);
     let json = node().run(&["audit", "list", "-o", "json"]).ok().json();
     assert_eq!(json["acts"].as_array().map(Vec::len), Some(2));
@@ -162,7 +162,7 @@ fn status_json_has_stable_fields() {
 fn status_shows_alarms_and_they_can_be_acknowledged() {
     let node = node();
     let status = node.run(&["cluster", "status"]).ok().out;
-    let line = "alarms      1 CRITICAL, 1 shelved; see `quorumcall alarm list`\n";
+    let line = "alarms         1 CRITICAL, 1 shelved; see `quorumcall alarm list`\n";
     assert!(status.contains(line), "{status}");
     let json = node.run(&["cluster", "status", "-o", "json"]).ok().json();
     assert_eq!(json["alarms"][0]["id"], "site-lost:lviv");
@@ -201,8 +201,9 @@ fn status_shows_alarms_and_they_can_be_acknowledged() {
 fn alarm_list_shows_owners_notes_and_closed_queues() {
     let node = node();
     let listed = node.run(&["alarm", "list"]).ok().out;
-    assert!(listed.contains("  olena, for "), "{listed}");
-    assert!(listed.contains("notes for the next shift\nsite-lost:lviv  the carrier"), "{listed}");
+    let acknowledged = |line: &str| line.contains("  olena, ") && line.contains(" ago");
+    assert!(listed.lines().any(acknowledged), "{listed}");
+    assert!(listed.contains("handover notes\nsite-lost:lviv  the carrier"), "{listed}");
     {
         let mut inside = node.inside();
         let boards = &mut inside.boards;
@@ -225,7 +226,7 @@ fn long_lists_are_paginated() {
     let page = node.run(&["agent", "list", "--limit", "2", "-o", "json"]).ok().json();
     assert_eq!((&page["total"], &page["next"]), (&3.into(), &"agent-1".into()));
     let ran = node.run(&["agent", "list", "--limit", "2"]).ok();
-    assert!(ran.out.contains("2 of 3 agents; more with --after agent-1"), "{}", ran.out);
+    assert!(ran.out.contains("showing 2 of 3 agents; next page: --after agent-1"), "{}", ran.out);
     let last = node.run(&["agent", "list", "--after", "agent-1", "-o", "json"]).ok().json();
     assert_eq!(last["agents"].as_array().map(Vec::len), Some(1));
     assert_eq!(last["next"], Value::Null);
@@ -261,7 +262,11 @@ fn missing_object_exits_with_code_1() {
         ..api::GetContactResponse::default()
     });
     let ran = node.run(&["contact", "explain", "c-9"]).ok();
-    assert!(ran.out.starts_with("contact c-9: closed: the customer left"), "{}", ran.out);
+    assert!(
+        ran.out.starts_with("contact c-9: closed: abandoned before being answered"),
+        "{}",
+        ran.out
+    );
     is_documented(&node.run(&["contact", "explain", "c-9", "-o", "json"]).ok().json());
 }
 
@@ -283,7 +288,7 @@ fn dry_run_shows_but_creates_nothing() {
             "a token that lets one voter join at lviv",
         ),
         (&["cluster", "revoke-token", "7"], "open"),
-        (&["identity", "issue", "vera", "--out", "/nowhere/vera"], "none yet: it permits nothing"),
+        (&["identity", "issue", "vera", "--out", "/nowhere/vera"], "none yet (no permissions)"),
         (&["apply", "-f", centre], "+ skill english"),
     ] {
         let dry = [args, &["--dry-run"]].concat();

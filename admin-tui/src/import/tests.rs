@@ -223,14 +223,14 @@ fn configuration_is_parsed_like_asterisk() {
     let (toml, file) = made(&asterisk);
     is_as_listed(&file, &expected);
     for comment in [
-        "# - persistentmembers = yes: agents who joined by the dial plan",
-        "# ringall: all phones ring at once, here one after the other (rrmemory never counted",
-        "# Grades by the order of penalties: 0 is 1, 3 is 2, 5 is 3, 12 is 4\n",
-        "# joinempty = no: here callers may wait",
-        "# weight = 2: here agents serve",
-        "# It has no members in queues.conf.",
-        "id = \"0000777\"  # no phone of pjsip.conf, called by Local/0000777@from-queue/n\n",
-        "phone = \"201\"  # called by PJSIP/201, pjsip/201\n",
+        "# - persistentmembers = yes: members added by the dial plan",
+        "# ringall: Quorumcall rings one phone at a time, not all at once (rrmemory was ignored",
+        "# Penalties mapped to grades, in order: 0 becomes 1, 3 becomes 2, 5 becomes 3, 12 becomes 4\n",
+        "# joinempty = no: Quorumcall lets callers wait",
+        "# weight = 2: in Quorumcall, agents first serve",
+        "# No members in queues.conf.",
+        "id = \"0000777\"  # not a phone in pjsip.conf; dialled as Local/0000777@from-queue/n\n",
+        "phone = \"201\"  # dialled as PJSIP/201, pjsip/201\n",
         "phone = \"210\"\n",
         "# - 299: (0) 299\n",
     ] {
@@ -320,10 +320,10 @@ fn agents_are_assigned_their_phones() {
     assert_eq!(phones, expected.map(|(agent, phone)| (agent.to_owned(), phone.to_owned())));
     for line in [
         "phone = \"1\"\n",
-        "phone = \"2\"  # not in pjsip.conf, called by PJSIP/2/sip:2@host\n",
-        "phone = \"desk-4\"  # called by Local/4@agents (state from PJSIP/desk-4)\n",
-        "id = \"5\"  # no phone of pjsip.conf, called by Local/5@agents\n",
-        "id = \"one-two\"  # phone PJSIP/one two needs another name: 1 to 64 of A-Z",
+        "phone = \"2\"  # not in pjsip.conf, dialled as PJSIP/2/sip:2@host\n",
+        "phone = \"desk-4\"  # dialled as Local/4@agents (state from PJSIP/desk-4)\n",
+        "id = \"5\"  # not a phone in pjsip.conf; dialled as Local/5@agents\n",
+        "id = \"one-two\"  # phone PJSIP/one two must be renamed: 1 to 64 characters from A-Z",
     ] {
         assert!(toml.contains(line), "{line}\n{toml}");
     }
@@ -380,7 +380,7 @@ fn out_of_range_numbers_are_clamped() {
     assert_eq!((most.offer_timeout, most.length_max), (most.wrap_up, Some(100_000)));
     let (toml, least) = queue("timeout=0\nwrapuptime=-1\nmaxlen=-1\nretry=0\nservicelevel=x");
     assert_eq!((least.offer_timeout, least.length_max, least.target), (None, None, None));
-    assert!(toml.contains("# timeout = 0: here"), "{toml}");
+    assert!(toml.contains("# timeout = 0: Quorumcall"), "{toml}");
 }
 
 #[test]
@@ -421,7 +421,7 @@ fn output_is_printed_or_written_without_overwriting() {
     let out = folder.path().join("centre.toml");
     let to = out.to_str().expect("UTF-8");
     let said = run(folder.path(), &["--out", to], Output::Table).expect("written");
-    assert!(said.starts_with(&format!("{to}: 1 queues and 1 agents")), "{said}");
+    assert!(said.starts_with(&format!("{to}: imported 1 queues and 1 agents")), "{said}");
     let written = fs::read_to_string(&out).expect("a file");
     assert!(written.contains("home_site = \"main\""), "{written}");
     let failure = run(folder.path(), &["--out", to], Output::Table).expect_err("it is there");

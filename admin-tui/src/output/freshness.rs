@@ -215,12 +215,12 @@ mod tests {
         assert_eq!(line(fresh(), now), "as of 0.2 s ago, lag 14, follower node 1 (kyiv)\n");
         assert_eq!(
             Language::Ukrainian.within(|| line(fresh(), now)),
-            "давність 0,2 с, відставання 14, вузол 1 (kyiv), за лідером\n"
+            "давність 0,2 с, відставання 14, вузол 1 (kyiv), ведений\n"
         );
         let old = api::Freshness { age_ms: Some(125_000), ..fresh() };
         assert_eq!(
             line(old, now),
-            "STALE: node 1 cannot confirm that leader 2 has a quorum: this may be out of date\n\
+            "STALE: node 1 cannot confirm that leader 2 has a quorum; this data may be out of date\n\
              as of 2m 05s ago, lag 14, follower node 1 (kyiv)\n"
         );
         let alone = api::Freshness {
@@ -233,11 +233,11 @@ mod tests {
         assert_eq!((known.leader, known.part), (None, "leaderless"), "it remembers itself");
         assert_eq!(
             line(alone, now),
-            "STALE: node 1 led, and hears no majority: this may be out of date\n\
+            "STALE: node 1 was the leader but has lost its quorum; this data may be out of date\n\
              as of 8.0 s ago, lag 14, leaderless node 1 (kyiv)\n"
         );
         let never = api::Freshness { age_ms: None, leader: Some(1), ..fresh() };
-        assert!(line(never.clone(), now).contains("\nof unknown age, "), "{}", line(never, now));
+        assert!(line(never.clone(), now).contains("\ndata age unknown, "), "{}", line(never, now));
         assert!(Freshness::of(None).is_err());
     }
 

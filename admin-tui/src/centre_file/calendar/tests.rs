@@ -51,7 +51,7 @@ fn weekly_hours_are_required_but_may_be_empty() {
     let closed = calendar(&format!("{HEAD}{KYIV}[calendar.weekly]\n"));
     assert!(matches!(closed.hours, OpeningHours::Local(_)));
     let (line, message) = error(&format!("{HEAD}{KYIV}"));
-    assert_eq!((line, message.as_str()), (1, "calendar c: local hours need a [calendar.weekly]"));
+    assert_eq!((line, message.as_str()), (1, "calendar c: local hours require [calendar.weekly]"));
 }
 
 #[test]
@@ -73,7 +73,7 @@ fn errors_report_line_and_cause() {
         ("holidays = [\"2026-12-25T09:00\"]", 4, "is no date"),
         ("holidays = [2026-12-25T09:00:00Z]", 4, "is no date"),
         ("holidays = [25]", 4, "expected a date such as \"2026-12-25\""),
-        ("holidays = [\"2026-12-25\", \"2026-12-25\"]", 4, "2026-12-25 is there twice"),
+        ("holidays = [\"2026-12-25\", \"2026-12-25\"]", 4, "2026-12-25 is defined twice"),
         ("[calendar.special]\n2026-12-25 = [\"09:00-12:00\"]\n2026-13-01 = []", 6, "is no date"),
         ("special = { 2026-12-25 = [\"12:00\"] }", 4, "\"12:00\" are no opening hours"),
     ];
@@ -89,15 +89,15 @@ fn conflicting_fields_are_rejected() {
     let until = "covers_until = \"2027-03-01T00:00:00Z\"\n";
     let open = "open = [{ from = \"2027-02-01T07:00:00Z\", to = \"2027-02-01T15:00:00Z\" }]\n";
     for (text, part) in [
-        (String::new(), "write time_zone and [calendar.weekly]"),
+        (String::new(), "set time_zone and [calendar.weekly]"),
         (format!("{KYIV}{WEEK}{until}"), "either local"),
         (format!("{KYIV}{WEEK}{open}"), "either local"),
         (format!("{until}{open}holidays = [\"2026-12-25\"]\n"), "either local"),
         (open.to_owned(), "or covers_until and open"),
-        (WEEK.to_owned(), "local hours need a time_zone"),
+        (WEEK.to_owned(), "local hours require time_zone"),
         (
             format!("{KYIV}{WEEK}holidays = [\"2026-12-25\"]\nspecial = {{ 2026-12-25 = [] }}\n"),
-            "2026-12-25 is a holiday and a special day",
+            "2026-12-25 is both a holiday and a special day",
         ),
     ] {
         let (line, message) = error(&format!("\n{HEAD}{text}"));
@@ -115,8 +115,8 @@ fn intervals_must_be_ordered() {
     for (list, part) in [
         ([open(7, 9), open(12, 10)], "interval 2 ends before it starts"),
         ([open(7, 7), open(10, 12)], "interval 1 ends before it starts"),
-        ([open(7, 12), open(10, 13)], "interval 2 starts before interval 1 is over"),
-        ([open(10, 13), open(7, 9)], "interval 2 starts before interval 1 is over"),
+        ([open(7, 12), open(10, 13)], "interval 2 starts before interval 1 ends"),
+        ([open(10, 13), open(7, 9)], "interval 2 starts before interval 1 ends"),
     ] {
         let (line, message) = error(&format!("{HEAD}{until}open = [{}]\n", list.join(", ")));
         assert_eq!((line, message.as_str()), (5, part));
@@ -150,8 +150,8 @@ fn reporting_days_have_single_source() {
     let error = CentreFile::parse(both).expect_err("both");
     assert_eq!(
         error.to_string(),
-        "settings: configuration refused: reporting days come from time_zone or from day_starts, \
-         not from both"
+        "settings: invalid configuration: set either time_zone or day_starts for reporting days, \
+         not both"
     );
     let (line, message) = self::error("[settings]\ntime_zone = \"Kyiv\"\n");
     assert_eq!(line, 2);

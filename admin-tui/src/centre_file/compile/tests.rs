@@ -261,7 +261,10 @@ fn calendar_holds_at_most_eight_openings_per_day() {
     let text = format!("[[calendar]]\nid = \"c\"\nname = \"c\"\n{hours}");
     let file = CentreFile::parse(&text).expect("in order");
     let error = file.to_commands(at("2026-03-01T00:00:00Z")).expect_err("too many");
-    assert_eq!(error.to_string(), "calendar c: no more than 3200 intervals of a calendar");
+    assert_eq!(
+        error.to_string(),
+        "calendar c: limit exceeded: at most 3200 intervals per calendar"
+    );
 }
 
 #[test]

@@ -165,7 +165,10 @@ mod tests {
         let (node, agent) = talking();
         let listen = ["agent", "listen", &agent, "--phone", "7001", "--reason", "training"];
         let ran = node.run(&listen).ok();
-        assert_eq!(ran.out, format!("7001 at kyiv rings, to listen in c-1 of {agent}\n"));
+        assert_eq!(
+            ran.out,
+            format!("calling 7001 at kyiv: answer to monitor {agent} on contact c-1\n")
+        );
         let ran = node.run(&[&listen[..], &["--whisper", "-o", "json"]].concat()).ok();
         is_documented(&ran.json());
         let how: Vec<_> = node
@@ -187,7 +190,7 @@ mod tests {
         assert_eq!(other.error(), "E-PRECONDITION");
         assert!(other.err.contains("c-1"), "{}", other.err);
         let nobody = ["agent", "listen", "olha", "--phone", "7001", "--reason", "training"];
-        assert!(node.run(&nobody).err.contains("olha is in no conversation"));
+        assert!(node.run(&nobody).err.contains("olha is not in a conversation"));
         assert_eq!(node.sent(), []);
     }
 }

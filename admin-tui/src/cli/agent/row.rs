@@ -282,8 +282,8 @@ mod tests {
             ..api::AgentStatus::default()
         });
         let mut row = row.expect("complete");
-        assert_eq!(row.presence_text(), "not ready: on another call, by phone 201 at kyiv");
+        assert_eq!(row.presence_text(), "not ready: on another call, on phone 201 at kyiv");
         "on-hold".clone_into(&mut row.doing);
-        assert_eq!(row.activity_text(), "on hold, by phone 201 at kyiv");
+        assert_eq!(row.activity_text(), "on hold, on phone 201 at kyiv");
     }
 }

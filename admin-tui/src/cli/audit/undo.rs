@@ -216,7 +216,7 @@ mod tests {
         assert!(done.out.contains("agent end-move anna"), "{}", done.out);
         assert_eq!(["anna", "olha", "petro"].map(|it| is_moved(&node, it)), [false, false, true]);
         let again = run(&node, &format!("audit undo {act} --yes")).ok();
-        assert!(again.out.contains("left as olena has it"), "{}", again.out);
+        assert!(again.out.contains("skipped: since changed by olena"), "{}", again.out);
         assert_eq!(run(&node, "audit undo 0123456789abcdef").error(), "E-NOT-FOUND");
     }
 

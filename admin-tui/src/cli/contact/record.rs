@@ -320,7 +320,7 @@ mod tests {
             ..stored::ContactRecord::default()
         });
         let text = record.facts(160_000).text();
-        for line in ["offered to anna at lviv", "rang in vain", "offered to borys", "answered"] {
+        for line in ["offered to anna at lviv", "missed (RONA)", "offered to borys", "answered"] {
             assert!(text.contains(line), "{line}: {text}");
         }
         let json = serde_json::to_value(&record).expect("JSON");
@@ -364,10 +364,14 @@ mod tests {
             ..stored::ContactRecord::default()
         });
         let text = record.facts(160_000).text();
-        assert!(text.contains("and 12 more moments"), "{text}");
-        assert!(text.contains("and 8 more moments"), "{text}");
-        assert!(text.contains("anna still wraps up"), "{text}");
-        assert_eq!(text.matches("still wraps up").count(), 1, "the others may be done: {text}");
+        assert!(text.contains("and 12 more events"), "{text}");
+        assert!(text.contains("and 8 more events"), "{text}");
+        assert!(text.contains("anna is still in wrap-up"), "{text}");
+        assert_eq!(
+            text.matches("is still in wrap-up").count(),
+            1,
+            "the others may be done: {text}"
+        );
         let json = serde_json::to_value(&record).expect("JSON");
         assert_eq!(json["way"][3]["count"], 12);
         assert_eq!(

@@ -347,7 +347,7 @@ mod tests {
         is_documented(&plan);
         assert_eq!(node.sent(), []);
         let ran = node.run(&[&general[..], &["--yes"]].concat()).ok();
-        assert!(ran.out.contains("waits in general with its own arrival"), "{}", ran.out);
+        assert!(ran.out.contains("waits in general and keeps its arrival time"), "{}", ran.out);
         assert!(ran.out.ends_with("move c-3 to general: done\n"), "{}", ran.out);
         assert!(matches!(node.sent()[..], [Command::Contact(_)]));
         node.show();
@@ -355,7 +355,7 @@ mod tests {
         assert_eq!(again.error(), "E-PRECONDITION");
         let mail = node.run(&["contact", "move", "c-3", "--to", "post", "--yes"]);
         assert_eq!(mail.error(), "E-PRECONDITION");
-        assert!(mail.err.contains("post does not take its kind, voice"), "{}", mail.err);
+        assert!(mail.err.contains("post does not accept voice contacts"), "{}", mail.err);
         let nowhere = node.run(&["contact", "move", "c-3", "--to", "nothing", "--yes"]);
         assert_eq!(nowhere.error(), "E-NOT-FOUND");
     }
@@ -371,25 +371,19 @@ mod tests {
             close(&node, closed);
             let ran = node.run(&[&to_general[..], &["--yes"]].concat());
             assert_eq!(ran.error(), "E-PRECONDITION");
-            assert!(
-                ran.err.contains("the queue is closed, and turns such contacts away"),
-                "{ran:?}"
-            );
+            assert!(ran.err.contains("the queue is closed and rejects such contacts"), "{ran:?}");
             let contact = ContactId::new("c-3").expect("an id");
             let sent = ContactCommand::Move { contact, to: queue("general") };
             let refused = node.inside().configure(sent).expect_err("closed");
             assert_eq!(refused.code(), "queue-closed");
         }
         for (closed, says, place) in [
-            (Overflow::Queue(queue("sales")), "waits in sales with its own", ("sales", "voice")),
+            (Overflow::Queue(queue("sales")), "waits in sales and keeps its", ("sales", "voice")),
             (Overflow::Callback, "called back when it opens", ("general", "callback")),
         ] {
             close(&node, closed);
             let ran = node.run(&[&to_general[..], &["--yes"]].concat()).ok();
-            assert!(
-                ran.out.contains("the queue is CLOSED now") && ran.out.contains(says),
-                "{ran:?}"
-            );
+            assert!(ran.out.contains("queue is CLOSED") && ran.out.contains(says), "{ran:?}");
             node.show();
             let inside = node.inside();
             let contact = inside.boards.contacts.iter().find(|contact| contact.id == "c-3");
@@ -424,7 +418,7 @@ mod tests {
         let node = Node::at_work();
         node.inside().fault = Fault::KnowsNoPreviews;
         let ran = node.run(&["contact", "move", "c-3", "--to", "general", "--yes"]).ok();
-        assert!(ran.out.contains("no node can tell now what follows"), "{}", ran.out);
+        assert!(ran.out.contains("no node can preview the effect at the moment"), "{}", ran.out);
         assert!(ran.out.ends_with("move c-3 to general: done\n"), "{}", ran.out);
     }
 
@@ -446,11 +440,11 @@ mod tests {
         };
         tell();
         let plan = move_to_general().ok();
-        assert!(plan.out.contains("general takes its kind, voice"), "{}", plan.out);
+        assert!(plan.out.contains("general accepts voice contacts"), "{}", plan.out);
         close(&node, Overflow::Reject);
         tell();
         let plan = move_to_general();
-        assert!(plan.out.contains("the queue is closed, and turns such contacts away"), "{plan:?}");
+        assert!(plan.out.contains("the queue is closed and rejects such contacts"), "{plan:?}");
     }
 
     #[test]
@@ -466,7 +460,7 @@ mod tests {
         })));
         let plan = node.run(&["contact", "move", "c-3", "--to", "general", "--dry-run"]).ok();
         assert!(
-            plan.out.contains("the queue is CLOSED now: it waits there anyway"),
+            plan.out.contains("the queue is CLOSED, but the contact will still wait in it"),
             "{}",
             plan.out
         );
@@ -478,7 +472,7 @@ mod tests {
         let remove = ["contact", "remove", "c-1", "--yes"];
         let unexplained = node.run(&remove);
         assert_eq!(unexplained.error(), "E-NEEDS-REASON");
-        assert!(unexplained.out.contains("is taken back"), "{}", unexplained.out);
+        assert!(unexplained.out.contains("is withdrawn"), "{}", unexplained.out);
         node.run(&[&remove[..], &["--reason", "a test call"]].concat()).ok();
         assert_eq!(node.inside().centre.counts().0, 2);
         assert_eq!(node.run(&["contact", "remove", "c-9", "--yes"]).error(), "E-NOT-FOUND");
@@ -492,7 +486,7 @@ mod tests {
         node.inside().boards.preview = Some(previewed(Err("wrong-state")));
         let ran = node.run(&["contact", "remove", &id, "--yes", "--reason", "x"]);
         assert_eq!(ran.error(), "E-PRECONDITION");
-        assert!(ran.err.contains("somebody has answered it"), "{}", ran.err);
+        assert!(ran.err.contains("the contact has already been answered"), "{}", ran.err);
         assert_eq!(node.sent(), []);
     }
 }

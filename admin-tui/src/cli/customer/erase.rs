@@ -227,7 +227,7 @@ mod tests {
         let erase = ["customer", "erase", "+380441234567"];
         assert_eq!(node.run(&erase).error(), "E-NEEDS-YES");
         let plan = || node.run(&[&erase[..], &["--dry-run"]].concat()).ok().out;
-        assert!(plan().contains("NOTHING IS RECORDED under this name"));
+        assert!(plan().contains("NO RECORDS found for this customer"));
         for (id, channel) in [("c-8", Channel::Callback), ("c-9", Channel::Voice)] {
             let (id, channel, attributes) =
                 (id.into(), channel.into(), "from +380441234567".into());
@@ -236,10 +236,10 @@ mod tests {
         }
         let plan = plan();
         assert!(
-            !plan.contains("NOTHING") && plan.contains("callbacks that are not made: c-8"),
+            !plan.contains("NO RECORDS") && plan.contains("callbacks to be cancelled: c-8"),
             "{plan}"
         );
-        assert!(plan.contains("will be recorded without the customer: c-9"), "{plan}");
+        assert!(plan.contains("will be stored without customer data: c-9"), "{plan}");
         let ran =
             node.run(&[&erase[..], &["--yes", "--reason", "asked for it", "-o", "json"]].concat());
         is_documented(&ran.ok().json());
@@ -260,7 +260,7 @@ mod tests {
         for written in ["0441234567", "380441234567", "380 44 123-45-67"] {
             let refused = erase(written);
             assert_eq!(refused.error(), "E-PRECONDITION");
-            assert!(refused.err.contains("perhaps you mean +380441234567"), "{}", refused.err);
+            assert!(refused.err.contains("similar numbers: +380441234567"), "{}", refused.err);
         }
         assert_eq!(listed(), none);
         erase("+380441234567").ok();
@@ -271,7 +271,7 @@ mod tests {
     fn plan_warns_that_unknown_recordings_may_remain() {
         let node = Node::at_work();
         let plan = || node.run(&["customer", "erase", "+380441234567", "--dry-run"]).ok().out;
-        let warning = "some records are missing or damaged";
+        let warning = "some records are missing or corrupt";
         assert!(!plan().contains(warning));
         node.inside().boards.incomplete = true;
         assert!(plan().contains(warning));
@@ -288,12 +288,12 @@ mod tests {
         let listed = || node.run(&["customer", "erased"]).ok().out;
         let none = listed();
         assert_eq!(erase("+380441234567", &["--erased", &format!("{path}/a")]).error(), "E-OUTPUT");
-        assert_eq!(listed(), none, "nobody was erased");
+        assert_eq!(listed(), none, "no records were erased");
         let told = erase("+380441234567", &["--erased", path]).ok().out;
-        assert!(told.ends_with("erased.txt lists all who were erased; a restore asks for it\n"));
+        assert!(told.ends_with("erased.txt; it is required to restore a backup\n"));
         assert_eq!(std::fs::read_to_string(&file).expect("a list"), listed());
         assert_ne!(listed(), none);
         let told = erase("+380447654321", &[]).ok().out;
-        assert!(told.contains("keep what `quorumcall customer erased` prints"), "{told}");
+        assert!(told.contains("save the output of `quorumcall customer erased`"), "{told}");
     }
 }

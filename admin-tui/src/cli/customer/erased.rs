@@ -184,9 +184,9 @@ mod tests {
         for is_lacking in [false, true] {
             node.inside().boards.incomplete = is_lacking;
             let told = proof(&[]).ok().out;
-            let is_deleted = told.contains("the audit trail of that time is deleted");
+            let is_deleted = told.contains("the audit entry has expired");
             assert_eq!(
-                (is_deleted, told.contains("lacks some records")),
+                (is_deleted, told.contains("is missing some records")),
                 (!is_lacking, is_lacking)
             );
         }

@@ -293,6 +293,6 @@ mod tests {
         lviv.inside().fault = Fault::Unavailable;
         let refused = obstacle().expect("only the node of Kyiv answers");
         assert_eq!(refused.code, ErrorCode::Precondition);
-        assert!(refused.remedy.contains("log in at another city"), "{refused}");
+        assert!(refused.remedy.contains("log in at another site"), "{refused}");
     }
 }

@@ -57,7 +57,7 @@ fn close(node: &Node, same: Option<bool>) {
 fn drill_is_planned_started_aborted_and_reported() {
     let node = three_cities();
     let planned = node.run(&["drill", "run", "site-loss", "--site", "lviv", "--dry-run"]).ok();
-    assert!(planned.out.contains("its nodes SERVE NOBODY"), "{}", planned.out);
+    assert!(planned.out.contains("the site's nodes STOP SERVING"), "{}", planned.out);
     assert!(node.inside().centre.drills().is_empty());
 
     let rule = ["--abort-if", "longest-wait=60s", "--abort-if", "service-level=80%"];
@@ -79,12 +79,16 @@ fn drill_is_planned_started_aborted_and_reported() {
 
     let unexplained = node.run(&["drill", "abort", "1", "--yes"]);
     assert_eq!(unexplained.error(), "E-NEEDS-REASON");
-    assert!(unexplained.out.contains("what was measured so far is kept"), "{}", unexplained.out);
+    assert!(unexplained.out.contains("the results so far are kept"), "{}", unexplained.out);
     let abort = ["drill", "abort", "1", "--yes", "--reason", "enough seen"];
     node.inside().fault = Fault::Unsure;
     let unsure = node.run(&[&abort[..], &["--timeout", "2s"]].concat());
     assert_eq!(unsure.error(), "E-OUTCOME-UNKNOWN");
-    assert!(unsure.err.contains("whether drill 1 was aborted is not known yet"), "{}", unsure.err);
+    assert!(
+        unsure.err.contains("it is not yet known whether drill 1 was aborted"),
+        "{}",
+        unsure.err
+    );
     assert!(unsure.err.contains("`quorumcall audit list --request "), "{}", unsure.err);
     node.inside().fault = Fault::None;
     node.run(&abort).ok();
@@ -109,7 +113,7 @@ fn drill_is_planned_started_aborted_and_reported() {
             "- Objective: nobody is lost",
             "- Run by: olena (twice a year)",
             "by olena: enough seen",
-            "| detected: lost | – | – | 4s | MISSED |",
+            "| site declared lost | – | – | 4s | MISSED |",
             "- Acknowledged operations lost: 0 (",
             "## Deviations",
         ] {
@@ -117,7 +121,7 @@ fn drill_is_planned_started_aborted_and_reported() {
         }
     }
     let told = Language::Ukrainian.within(|| node.run(&["drill", "show", "1"]).ok().out);
-    for part in ["# Навчання 1: втрата міста lviv", "- Стан: перервано", "| збій | "]
+    for part in ["# Навчання 1: втрата майданчика lviv", "- Стан: перервано", "| збій | "]
     {
         assert!(told.contains(part), "{part}: {told}");
     }
@@ -159,7 +163,11 @@ fn drill_prompts_for_duration_and_objective() {
     let mut person = Person { answers, asked: Vec::new() };
     let begun = verb.run(&cli.options, &mut person, &mut std::io::sink()).expect("it begins");
     assert_eq!(begun.failure, None);
-    assert!(person.asked[1].starts_with("write 10s to 1h. For how long"), "{:?}", person.asked);
+    assert!(
+        person.asked[1].starts_with("expected a duration from 10s to 1h. Duration"),
+        "{:?}",
+        person.asked
+    );
     let inside = node.inside();
     let plan = &inside.centre.running_drill().expect("it goes on").plan;
     assert_eq!(plan.duration, Millis::seconds(30));
@@ -177,10 +185,11 @@ fn report_includes_console_observations() {
     let args = DrillShowArgs { drill: 0, read: ReadArgs { linearizable: false } };
     let told = |watched| show(&Options { watched, ..options.clone() }, &args).expect("a report");
     let text = told(Some(watched));
-    let words = "it watched from 300ms to 9s after the fault, and no node answered it for 1.2s";
+    let words =
+        "(300ms to 9s after the fault): the longest time without a response from any node was 1.2s";
     assert!(text.contains(words), "{text}");
     let another = Watched { drill: 7, ..watched };
-    assert!([None, Some(another)].map(told).iter().all(|text| text.contains("it did not watch")));
+    assert!([None, Some(another)].map(told).iter().all(|text| text.contains("not monitored")));
 }
 
 #[test]
@@ -215,7 +224,7 @@ fn drill_that_risks_outage_is_not_started() {
         refused.err
     };
     let told = obstacle(&|impact, _| impact.quorum.as_mut().expect("told").kept = false);
-    assert!(told.contains("quorum LOST without it"), "{told}");
+    assert!(told.contains("quorum LOST without this site"), "{told}");
     let told = obstacle(&|_, cluster| {
         let lost = stored::site_state::State::Lost(stored::site_state::Lost {});
         let state = Some(stored::SiteState { state: Some(lost) });
@@ -254,12 +263,16 @@ fn island_drill_reports_activity_during_partition() {
     node.inside().boards.island = Some(told.clone());
     let refused = run(&node, &["--island", "--no-wait"]);
     assert_eq!(refused.error(), "E-PRECONDITION");
-    assert!(refused.err.contains("`island` is not set for it"), "{}", refused.err);
+    assert!(refused.err.contains("`island` is not set for this site"), "{}", refused.err);
 
     let after_ms = Some(10_000);
     node.inside().boards.island = Some(api::GetIslandResponse { after_ms, ..told });
     let refused = run(&node, &["--island", "--duration", "10s", "--no-wait"]);
-    assert!(refused.err.contains("only after 10s, when the drill is over"), "{}", refused.err);
+    assert!(
+        refused.err.contains("only after 10s, by which time the drill has ended"),
+        "{}",
+        refused.err
+    );
     let config = SiteConfig::new(city("lviv"), label("lviv"));
     let options = SiteOptions { island: Some(Millis::seconds(10)), ..SiteOptions::default() };
     node.inside().configure(Put::new(WholeSite { config, options })).expect("an operator");
@@ -280,10 +293,12 @@ fn island_drill_reports_activity_during_partition() {
     let island = &shown["drill"]["island"];
     assert_eq!((&island["parted"], &island["given_back"][0]["whole"]), (&0.into(), &true.into()));
     let text = node.run(&["drill", "show"]).ok().out;
-    for part in ["## What lviv did alone", "from 0s after the fault on", "for good: 0\n"] {
+    for part in
+        ["## Island mode at lviv", "started 0s after the fault", "their agent or ingress: 0\n"]
+    {
         assert!(text.contains(part), "{part}: {text}");
     }
-    assert!(!text.contains("did not serve its own callers"), "{text}");
+    assert!(!text.contains("did not serve its local callers"), "{text}");
 }
 
 #[test]
@@ -322,5 +337,5 @@ fn waiting_prints_report_and_exit_code_signals_abort() {
 fn only_drills_support_markdown_output() {
     let node = Node::start();
     let ran = node.run(&["cluster", "status", "-o", "markdown"]);
-    assert!(ran.err.contains("answer in Markdown"), "{}", ran.err);
+    assert!(ran.err.contains("support Markdown output"), "{}", ran.err);
 }

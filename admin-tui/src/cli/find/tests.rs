@@ -31,7 +31,7 @@ fn agents_queues_and_codes_match_by_substring() {
     assert_eq!(found(&node, &["site-lo"]), hit("code", "site-lost"));
     assert_eq!(found(&node, &["anna", "general"]), [], "all words must fit");
     let nothing = node.run(&["find", "nobody"]).ok().out;
-    assert!(nothing.starts_with("nothing was found; a day looks further back"), "{nothing}");
+    assert!(nothing.starts_with("no results; add a day to search further back"), "{nothing}");
     let told = node.run(&["find", "anna"]).ok().out;
     assert!(told.starts_with("KIND ") && told.contains("\nagent "), "{told}");
 }

@@ -283,7 +283,7 @@ mod tests {
         // Scripts revoke without a terminal and without `--yes`.
         let revoke = ["identity", "ssh-key", "revoke", &fingerprint];
         let revoked = node.run(&revoke).ok();
-        assert_eq!(revoked.out, format!("revoked: vera@laptop of vera, {fingerprint}\n"));
+        assert_eq!(revoked.out, format!("revoked key vera@laptop of vera: {fingerprint}\n"));
         assert!(node.inside().centre.ssh_keys().is_empty());
         assert_eq!(node.run(&revoke).error(), "E-NOT-FOUND");
     }
@@ -292,11 +292,11 @@ mod tests {
     fn dry_run_changes_no_key() {
         let node = node();
         let planned = node.run(&[&ADD[..], &["--dry-run"]].concat()).ok().out;
-        assert!(planned.contains("comes in as vera, until it is revoked"), "{planned}");
+        assert!(planned.contains("can log in as vera until it is revoked"), "{planned}");
         assert!(node.inside().centre.ssh_keys().is_empty());
         node.run(&ADD).ok();
         let again = node.run(&[&ADD[..], &["--name", "desk", "--dry-run"]].concat()).ok().out;
-        assert!(again.contains("until now it is vera@laptop of vera"), "{again}");
+        assert!(again.contains("currently registered to vera as vera@laptop"), "{again}");
         let revoke = ["identity", "ssh-key", "revoke", KEY, "--dry-run", "-o", "json"];
         let planned = node.run(&revoke).ok().json();
         is_documented(&planned);
@@ -317,7 +317,7 @@ mod tests {
         let mut person = Person("no", String::new());
         let refused = verb.run(&cli.options, &mut person).expect_err("it was a no");
         assert_eq!(refused.code, ErrorCode::NotConfirmed);
-        assert!(person.1.ends_with("Revoke vera@laptop of vera? [y/N]"), "{}", person.1);
+        assert!(person.1.ends_with("Revoke key vera@laptop of vera? [y/N]"), "{}", person.1);
         assert_eq!(node.inside().centre.ssh_keys().len(), 1);
         let done = verb.run(&cli.options, &mut Person("yes", String::new())).expect("agreed");
         assert_eq!(done.failure, None);

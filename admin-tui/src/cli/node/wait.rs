@@ -266,11 +266,15 @@ mod tests {
         // Under load, no node has applied everything.
         assert_eq!(missing(&[(130, 10), (121, 900), (104, 700)]), None);
         let silent = missing(&[(130, 10), (121, 900), (104, 3_500)]);
-        assert_eq!(silent.as_deref(), Some("node 3 does not answer"));
+        assert_eq!(silent.as_deref(), Some("node 3 is not responding"));
         let old = missing(&[(130, 10), (121, 900), (104, 2_500)]);
-        assert_eq!(old.as_deref(), Some("node 3 has not reported since"), "before its restart");
+        assert_eq!(
+            old.as_deref(),
+            Some("node 3 has not reported a new status yet"),
+            "before its restart"
+        );
         let behind = missing(&[(130, 10), (121, 900), (60, 700)]);
-        assert_eq!(behind.as_deref(), Some("node 3 has applied 60 of 100"));
+        assert_eq!(behind.as_deref(), Some("node 3 has applied 60 of 100 log entries"));
         let frozen = missing(&[(130, 10), (90, 900), (104, 700)]).expect("one voter is behind");
         assert!(frozen.ends_with("not caught up: node 2 (city-2)"), "{frozen}");
         // With five voters, one may lag.
@@ -282,6 +286,6 @@ mod tests {
             |all: &[(u64, u64)]| look.missing(&nodes(all), None).expect("no node is meant");
         assert_eq!(of_all(&[(130, 10), (121, 900), (104, 700)]), None);
         let behind = of_all(&[(130, 10), (90, 900), (104, 700), (101, 1), (101, 1)]);
-        assert_eq!(behind.as_deref(), Some("node 2 has applied 90 of 100"));
+        assert_eq!(behind.as_deref(), Some("node 2 has applied 90 of 100 log entries"));
     }
 }

@@ -246,6 +246,6 @@ mod tests {
         let failure = run(&args).unwrap_err();
         assert!(failure.code == ErrorCode::Mail && failure.why.contains("75"), "{failure}");
         let missing = MailArgs { sendmail: folder.path().join("none"), ..args };
-        assert!(run(&missing).unwrap_err().why.contains("cannot be run"));
+        assert!(run(&missing).unwrap_err().why.contains("cannot run "));
     }
 }

@@ -188,13 +188,13 @@ fn drain_is_planned_executed_and_reported() {
     let plan = ran.out.find("plan: drain kyiv").expect("the plan comes first");
     assert!(plan < ran.out.find("drain kyiv: done, revision 2").expect("told"), "{}", ran.out);
     for part in [
-        "ok  it is active",
-        "the leader is there: the lead goes to another city first",
-        "in 5m what is still offered there goes back to its place (1 now)",
-        "conversations are never cut",
+        "ok  the site is active",
+        "the leader is at this site: leadership is transferred to another site first",
+        "in 5m, contacts still on offer at the site return to their queue positions (1 on offer now)",
+        "conversations are not disconnected",
         "OVERLOAD at the other sites: load 118.2 %",
-        "kept without it: 2 of 3 voters answer elsewhere, 2 are needed",
-        "billing        4        9      3",
+        "holds without this site: 2 of 3 voters reachable elsewhere, 2 required",
+        "billing        4        9        3",
     ] {
         assert!(ran.out.contains(part), "{part}: {}", ran.out);
     }
@@ -206,7 +206,7 @@ fn drain_is_planned_executed_and_reported() {
     let reason = node.inside().commands[0].1.clone();
     assert_eq!(reason.as_ref().map(Label::as_str), Some("works"));
     // The site has no work, so the drain ends at once.
-    assert!(ran.out.contains("it is drained"), "{}", ran.out);
+    assert!(ran.out.contains("the site is drained"), "{}", ran.out);
 
     let cancelled = node.run(&["site", "cancel-drain", "kyiv", "--yes", "-o", "json"]).ok().json();
     assert_eq!(
@@ -216,7 +216,7 @@ fn drain_is_planned_executed_and_reported() {
     is_documented(&cancelled);
     let again = node.run(&["site", "cancel-drain", "kyiv", "--yes"]);
     assert_eq!(again.error(), "E-PRECONDITION");
-    assert!(again.out.contains("NO  it has no drain"), "{}", again.out);
+    assert!(again.out.contains("NO  the site has no active drain"), "{}", again.out);
 }
 
 #[test]
@@ -272,7 +272,7 @@ fn change_requires_confirmation_and_reason() {
         let mut person = Person::who_answers(answers, || {});
         let (_, answer) = run_at(&node, &drain, &mut person);
         assert_eq!(answer.map_err(|failure| failure.code), Err(ErrorCode::NotConfirmed));
-        assert!(person.seen.contains("Write kyiv to drain it:"), "{}", person.seen);
+        assert!(person.seen.contains("Type kyiv to drain the site:"), "{}", person.seen);
     }
     let mut silent = Person::who_answers(&["kyiv", ""], || {});
     let (_, answer) = run_at(&node, &["drain", "kyiv"], &mut silent);
@@ -313,18 +313,21 @@ fn stale_plan_reports_what_changed() {
     });
     let (_, answer) = run_at(&node, &["drain", "kyiv", "--reason", "works"], &mut overtaken);
     let answer = answer.expect("told");
-    assert!(answer.text.contains("REFUSED"), "{}", answer.text);
+    assert!(answer.text.contains("REJECTED"), "{}", answer.text);
     let failure = answer.failure.expect("stale");
     assert_eq!((failure.code, failure.code.exit_code()), (ErrorCode::StalePlan, 1));
-    assert!(failure.why.contains("revision 1 → 2; it was active, and is drained"), "{failure}");
+    assert!(
+        failure.why.contains("revision 1 → 2; state changed from active to drained"),
+        "{failure}"
+    );
     assert!(failure.why.ends_with("; petro: site drain kyiv (new switches)"), "{failure}");
-    assert!(failure.remedy.starts_with("look again: "), "{failure}");
+    assert!(failure.remedy.starts_with("check the current state with "), "{failure}");
     assert_eq!(sent(&node).len(), 2, "and it is not tried once more");
 
     // Pass the expected revision of an earlier plan.
     let late = node.run(&["site", "return", "kyiv", "--expected", "1", "--yes", "--reason", "x"]);
     assert_eq!(late.error(), "E-STALE-PLAN");
-    assert!(late.err.contains("at revision 2, not 1"), "{}", late.err);
+    assert!(late.err.contains("current revision is 2, not 1"), "{}", late.err);
     assert_eq!(sent(&node).len(), 2);
     node.run(&["site", "return", "kyiv", "--expected", "2", "--yes", "--reason", "x"]).ok();
     assert_eq!(state(&node), "active");
@@ -346,10 +349,10 @@ fn failover_is_blocked_if_quorum_would_be_lost() {
     for args in [&fail_over[..], &[&fail_over[..], &["--unplanned"]].concat()] {
         let ran = node.run(args);
         assert_eq!(ran.error(), "E-PRECONDITION");
-        assert!(ran.err.contains("1 of 3 voters answer elsewhere, 2 are needed"), "{}", ran.err);
+        assert!(ran.err.contains("1 of 3 voters reachable elsewhere, 2 required"), "{}", ran.err);
         let why = "automatic failover between kyiv and lviv is impossible";
         assert!(ran.err.contains(why) && ran.err.contains("--role witness"), "{}", ran.err);
-        assert!(ran.out.contains("NO  quorum LOST without it"), "{}", ran.out);
+        assert!(ran.out.contains("NO  quorum LOST without this site"), "{}", ran.out);
     }
     assert_eq!(sent(&node), []);
     // A drain leaves the nodes running, so it is allowed.
@@ -367,10 +370,10 @@ fn drain_plan_counts_callbacks() {
         ..Fate::default()
     })));
     let ran = node.run(&["site", "drain", "kyiv", "--callback", "--dry-run"]).ok();
-    assert!(ran.out.contains("are called back (3 wait now)"), "{}", ran.out);
+    assert!(ran.out.contains("become callbacks (3 waiting now)"), "{}", ran.out);
     node.inside().boards.preview = Some(previewed(Err("not-permitted")));
     let ran = node.run(&["site", "drain", "kyiv", "--dry-run"]).ok();
-    assert!(ran.out.contains("it would be REFUSED now"), "{}", ran.out);
+    assert!(ran.out.contains("the command would currently be REJECTED"), "{}", ran.out);
 }
 
 #[test]
@@ -384,7 +387,7 @@ fn return_plan_counts_immediate_offers() {
         ..Fate::default()
     })));
     let ran = node.run(&["site", "return", "kyiv", "--dry-run"]).ok();
-    assert!(ran.out.contains("3 contacts are offered to agents at once"), "{}", ran.out);
+    assert!(ran.out.contains("3 contacts are offered to agents immediately"), "{}", ran.out);
 }
 
 #[test]
@@ -402,7 +405,11 @@ fn return_plan_shows_added_capacity() {
     }
     for verb in ["return", "cancel-drain"] {
         let ran = node.run(&["site", verb, "kyiv", "--dry-run"]).ok();
-        assert!(ran.out.contains("25 free agents there get contacts again"), "{}", ran.out);
+        assert!(
+            ran.out.contains("25 available agents at the site receive contacts again"),
+            "{}",
+            ran.out
+        );
         assert!(ran.out.contains("92.9 % → 65.0 %"), "{}", ran.out);
         assert!(!ran.out.contains("118.2 %"), "{}", ran.out);
         let row = ran.out.lines().find(|line| line.starts_with("billing")).expect("a row");
@@ -418,7 +425,7 @@ fn second_drain_warns_that_first_site_must_stay_up() {
         quorum.drained_needed = vec!["lviv".into()];
     }
     let ran = node.run(&["site", "drain", "kyiv", "--dry-run"]).ok();
-    assert!(ran.out.contains("do not switch off what is drained already (lviv)"), "{}", ran.out);
+    assert!(ran.out.contains("keep the already drained sites (lviv) running"), "{}", ran.out);
 }
 
 #[test]
@@ -427,7 +434,7 @@ fn site_is_declared_lost_and_returns() {
     let give_up = ["site", "failover", "kyiv", "--unplanned", "--reason", "fire", "--yes"];
     let ran = node.run(&give_up);
     assert_eq!(ran.error(), "E-PRECONDITION");
-    assert!(ran.err.contains("its nodes answer: fail over without --unplanned"), "{}", ran.err);
+    assert!(ran.err.contains("the site's nodes are reachable: omit --unplanned"), "{}", ran.err);
     hush(&node);
     node.inside().boards.preview = Some(previewed(Ok(Fate {
         queue: "billing".into(),
@@ -436,8 +443,12 @@ fn site_is_declared_lost_and_returns() {
         ..Fate::default()
     })));
     let lost = node.run(&give_up).ok();
-    assert!(lost.out.contains("it comes back by itself after 30s"), "{}", lost.out);
-    assert!(lost.out.contains("5 contacts lose their front end"), "{}", lost.out);
+    assert!(
+        lost.out.contains("the site returns to service automatically 30s after"),
+        "{}",
+        lost.out
+    );
+    assert!(lost.out.contains("5 contacts lose their ingress"), "{}", lost.out);
     assert!(!lost.out.contains("ASTERISK"), "these rules leave no callbacks: {}", lost.out);
     assert_eq!(state(&node), "lost");
     // An operator has confirmed that the site's Asterisk is off.
@@ -448,12 +459,12 @@ fn site_is_declared_lost_and_returns() {
     };
     let refused = again(2);
     assert_eq!(refused.error(), "E-PRECONDITION", "that is no part of these rules");
-    assert!(refused.err.contains("it is lost already"), "{}", refused.err);
+    assert!(refused.err.contains("the site is already marked as lost"), "{}", refused.err);
     let gone = again(3).ok();
-    assert!(gone.out.contains("MAKE SURE THAT ITS ASTERISK IS OFF"), "{}", gone.out);
+    assert!(gone.out.contains("MAKE SURE THAT THIS SITE'S ASTERISK IS SHUT DOWN"), "{}", gone.out);
     let early = node.run(&["site", "return", "kyiv", "--reason", "back", "--yes"]);
     assert_eq!(early.error(), "E-PRECONDITION");
-    assert!(early.err.contains("when its nodes answer and have caught up"), "{}", early.err);
+    assert!(early.err.contains("once its nodes are reachable and have caught up"), "{}", early.err);
     let site = SiteId::new("kyiv").expect("a slug");
     let caught_up = Submission::new(principal("node-1"), SiteCommand::CaughtUp { site }.into());
     node.inside().apply(caught_up).expect("a node");
@@ -471,7 +482,11 @@ fn drained_site_can_be_declared_lost() {
     assert_eq!(node.run(&give_up).error(), "E-PRECONDITION", "its nodes have work");
     drained(&node, &[]).ok();
     let lost = node.run(&give_up).ok();
-    assert!(!lost.out.contains("comes back by itself"), "its drain stands: {}", lost.out);
+    assert!(
+        !lost.out.contains("returns to service automatically"),
+        "its drain stands: {}",
+        lost.out
+    );
     assert_eq!(state(&node), "lost");
 }
 

@@ -197,7 +197,8 @@ mod tests {
     #[test]
     fn island_is_listed_until_fully_merged() {
         let islands = Islands::of([answer(1, 0xfeed, false)].into_iter());
-        let words = "ISLAND of kyiv since 1970-01-01 00:00:01Z: 1 call, 5 agents; 31 to hand back";
+        let words =
+            "kyiv in ISLAND MODE since 1970-01-01 00:00:01Z: 1 call, 5 agents; 31 left to merge";
         assert_eq!(islands.now.iter().map(IslandRow::words).collect::<Vec<_>>(), [words]);
         assert_eq!((&*islands.now[0].epoch, islands.past.len()), ("000000000000feed", 0));
         // Another node already knows that the merge is complete.

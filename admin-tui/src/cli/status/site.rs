@@ -316,7 +316,7 @@ mod tests {
             ..stored::Drain::default()
         });
         let text = drain.words(0);
-        assert!(text.contains("in 10m; who waits is called back then; cordon lifts"), "{text}");
+        assert!(text.contains("in 10m; waiting contacts then become callbacks; expires"), "{text}");
         let late = Drain { deadline_passed: true, expired: true, ..drain };
         assert!(late.words(0).contains("EXPIRED"), "{}", late.words(0));
     }

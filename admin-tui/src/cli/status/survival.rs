@@ -130,15 +130,15 @@ mod tests {
         let (well, gone) = (Some(100), Some(60_000));
         assert_eq!(
             losses(&[("kyiv", None), ("lviv", well), ("dnipro", well)]),
-            "any one city may be lost"
+            "tolerates the loss of any one site"
         );
         assert_eq!(
             losses(&[("kyiv", None), ("lviv", well), ("dnipro", gone)]),
-            "THE CLUSTER STOPS IF kyiv or lviv IS ALSO LOST: node 3 silent"
+            "QUORUM IS LOST IF kyiv or lviv ALSO FAILS: node 3 unreachable"
         );
         let five =
             [("kyiv", None), ("kyiv", well), ("lviv", gone), ("lviv", well), ("dnipro", well)];
-        assert_eq!(losses(&five), "THE CLUSTER STOPS IF kyiv IS ALSO LOST: node 3 silent");
+        assert_eq!(losses(&five), "QUORUM IS LOST IF kyiv ALSO FAILS: node 3 unreachable");
     }
 
     #[test]
@@ -154,7 +154,7 @@ mod tests {
         let rows = [(1, "kyiv"), (2, "lviv"), (3, "dnipro")].map(row);
         assert_eq!(
             Survival::of(&rows).words(true),
-            "THE CLUSTER STOPS IF kyiv or lviv IS ALSO LOST: node 3 catching up"
+            "QUORUM IS LOST IF kyiv or lviv ALSO FAILS: node 3 catching up"
         );
     }
 }

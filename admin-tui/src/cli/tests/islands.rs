@@ -57,14 +57,15 @@ fn island_is_visible_from_both_sides() {
     lose_kyiv(&node);
     let status = ["cluster", "status"];
     let told = node.run(&status).ok().out;
-    assert!(told.contains("kyiv may be serving its own callers"), "{told}");
+    assert!(told.contains("kyiv may be in island mode"), "{told}");
 
     node.inside().boards.island =
         Some(api::GetIslandResponse { island: Some(serving()), ..cut_off() });
-    let words = "ISLAND of kyiv since 1970-01-01 00:00:01Z: 12 calls, 5 agents; 31 to hand back";
+    let words =
+        "kyiv in ISLAND MODE since 1970-01-01 00:00:01Z: 12 calls, 5 agents; 31 left to merge";
     for args in [&status[..], &["site", "show", "kyiv"]] {
         let told = node.run(args).ok().out;
-        assert!(told.contains(words) && !told.contains("may be serving"), "{told}");
+        assert!(told.contains(words) && !told.contains("may be in island mode"), "{told}");
         is_documented(&node.run(&[args, &["-o", "json"]].concat()).ok().json());
     }
     let json = node.run(&["cluster", "status", "-o", "json"]).ok().json();
@@ -96,7 +97,7 @@ fn island_responses_are_marked() {
     let node = node();
     node.inside().freshness.island = true;
     let ran = node.run(&["alarm", "list"]);
-    assert!(ran.out.contains("ISLAND: ") && ran.out.contains("only that site"), "{}", ran.out);
+    assert!(ran.out.contains("ISLAND MODE: ") && ran.out.contains("only that site"), "{}", ran.out);
     assert_eq!(ran.error(), "E-NOTHING-DECIDED");
     let json = node.run(&["queue", "list", "-o", "json"]).ok().json();
     assert_eq!(json["freshness"]["island"], true);
@@ -111,7 +112,7 @@ fn island_is_shown_until_fully_merged() {
     let told = api::GetIslandResponse { heard_ms, in_service: true, island, ..cut_off() };
     node.inside().boards.island = Some(told);
     let told = node.run(&["cluster", "status"]).ok().out;
-    assert!(told.contains("kyiv is no island any more: 31 to hand back"), "{told}");
+    assert!(told.contains("kyiv has left island mode: 31 left to merge"), "{told}");
 }
 
 #[test]
@@ -122,11 +123,11 @@ fn operator_starts_and_ends_island() {
     node.inside().boards.island = Some(api::GetIslandResponse { heard_ms: Some(200), ..cut_off() });
     let refused = node.run(&begin);
     assert_eq!(refused.error(), "E-PRECONDITION");
-    assert!(refused.err.contains("the cluster serves its city"), "{}", refused.err);
+    assert!(refused.err.contains("the cluster is serving its site"), "{}", refused.err);
 
     node.inside().boards.island = Some(cut_off());
     let planned = node.run(&[&begin[..], &["--dry-run"]].concat()).ok().out;
-    assert!(planned.contains("has heard no majority for 1m"), "{planned}");
+    assert!(planned.contains("has had no quorum for 1m"), "{planned}");
     assert_eq!(node.run(&[&begin[..], &["--yes"]].concat()).error(), "E-NEEDS-REASON");
     let sure = ["--yes", "--reason", "the gateway is down", "-o", "json"];
     let begun = node.run(&[&begin[..], &sure].concat()).ok().json();
@@ -138,8 +139,8 @@ fn operator_starts_and_ends_island() {
 
     let end = ["node", "island", "end", "1", "--yes", "--reason", "it was a mistake"];
     let ended = node.run(&end).ok().out;
-    assert!(ended.contains("NOBODY SERVES ITS CALLERS"), "{ended}");
-    assert!(ended.contains("kyiv is no island any more"), "{ended}");
+    assert!(ended.contains("THE SITE'S CALLERS ARE NOT SERVED"), "{ended}");
+    assert!(ended.contains("kyiv has left island mode"), "{ended}");
     let sent = node.sent();
     assert!(
         matches!(
@@ -161,7 +162,7 @@ fn operator_forbids_island_before_it_starts() {
     assert_eq!(node.run(&forbid).error(), "E-PRECONDITION", "the cluster serves the city");
     node.inside().boards.island = Some(cut_off());
     let told = node.run(&forbid).ok().out;
-    assert!(told.contains("NOBODY SERVES ITS CALLERS"), "{told}");
+    assert!(told.contains("THE SITE'S CALLERS ARE NOT SERVED"), "{told}");
     let sent = node.sent();
     let [Command::Cluster(first), Command::Cluster(last)] = &sent[..] else { panic!("{sent:?}") };
     assert!(matches!(first, ClusterCommand::Isolated { .. }), "{first:?}");

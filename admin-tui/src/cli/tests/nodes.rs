@@ -60,9 +60,9 @@ fn halted_or_partitioned_node_is_last_resort() {
     second.inside().freshness = stale;
     let ran = run_as(&identity, &status);
     assert_eq!(ran.error(), "E-NOTHING-DECIDED");
-    assert!(ran.out.contains("NO LEADER that node 2 knows of"), "{}", ran.out);
+    assert!(ran.out.contains("NO LEADER is known to node 2"), "{}", ran.out);
     assert!(ran.out.contains("as of 45s ago, lag 0, follower node 2"), "{}", ran.out);
-    assert!(ran.out.contains("leader      NONE"), "{}", ran.out);
+    assert!(ran.out.contains("leader         NONE"), "{}", ran.out);
 
     second.inside().fault = Fault::Unavailable;
     let ran = run_as(&identity, &status);
@@ -92,9 +92,9 @@ fn status_reports_missing_quorum() {
             api::Freshness { leader: Some(leader), age_ms: Some(8_000), ..known };
         let told = node.run(&["cluster", "status"]);
         assert_eq!(told.error(), "E-NOTHING-DECIDED");
-        let losses = "losses      NOTHING IS DECIDED NOW: 1 of 2 voters answer, 2 are needed\n";
+        let losses = "resilience     NO QUORUM: 1 of 2 voters reachable, 2 required\n";
         assert!(told.out.contains(losses), "{}", told.out);
-        assert!(told.out.contains("leader      NONE, term 7"), "{}", told.out);
+        assert!(told.out.contains("leader         NONE, term 7"), "{}", told.out);
         assert!(!told.out.contains("leading"), "{}", told.out);
         let json = node.run(&["cluster", "status", "-o", "json"]).json();
         assert_eq!((&json["decides"], &json["leader"]), (&false.into(), &Value::Null));
@@ -109,7 +109,7 @@ fn status_reports_missing_quorum() {
         }
         let alarms = node.run(&["alarm", "list"]);
         assert_eq!(alarms.error(), "E-NOTHING-DECIDED");
-        assert!(alarms.out.starts_with("what is wrong now is not known\n"), "{}", alarms.out);
+        assert!(alarms.out.starts_with("alarm status is unknown\n"), "{}", alarms.out);
     }
 }
 
@@ -147,10 +147,13 @@ fn wait_lasts_until_votes_settle_and_sites_return() {
         ),
         (
             three_sites(|cluster| cluster.nodes[1].leaving = true),
-            "node 2 has not handed over its vote yet",
+            "node 2 has not transferred its vote yet",
         ),
         (returning(Some(u64::MAX)), "dnipro is not back in service yet: returning"),
-        (returning(None), "dnipro is not in service until you run `quorumcall site return dnipro`"),
+        (
+            returning(None),
+            "dnipro stays out of service until you run `quorumcall site return dnipro`",
+        ),
     ] {
         set(cluster);
         let (_, said) = run_unattended(&node, "node wait 3", || set(three_sites(|_| {})));
@@ -165,7 +168,7 @@ fn wait_ends_at_an_explicit_timeout() {
     for line in [["node", "wait", "--timeout", "2s"], ["--timeout", "2s", "node", "wait"]] {
         let ran = node.run(&line);
         assert_eq!(ran.error(), "E-PRECONDITION");
-        assert!(ran.err.contains("the wait timed out"), "{}", ran.err);
+        assert!(ran.err.contains("timed out: it is not yet safe"), "{}", ran.err);
     }
 }
 
@@ -255,7 +258,8 @@ fn node_moves_only_to_unused_address() {
     assert_eq!(node.sent(), []);
     let told = move_to("lviv-2:7400", &consent).ok().out;
     assert!(told.contains("lviv.example:7400 → lviv-2:7400"), "{told}");
-    let next = "node 2: done, revision 3; now write `address = \"lviv-2:7400\"` into its node.toml";
+    let next =
+        "node 2: done, revision 3; now set `address = \"lviv-2:7400\"` in the node's node.toml";
     assert!(told.contains(next), "{told}");
     let inside = node.inside();
     let moved_to = inside.centre.node(NodeId(2)).expect("a member").moved_to.as_ref();
@@ -292,7 +296,7 @@ fn record_backfill_progress_is_shown() {
         }
         for table in tables {
             let printed = node.run(table).ok().out;
-            let line = printed.split_once("\nnode 2 (lviv) still fetches records ");
+            let line = printed.split_once("\nnode 2 (lviv) is still fetching records ");
             assert_eq!(line.is_some(), told.is_some(), "{printed}");
             let is_so = line.zip(told).is_none_or(|((_, rest), told)| rest.starts_with(told));
             assert!(is_so, "{printed}");
@@ -348,7 +352,7 @@ fn replay_cluster_dates_certificate_locally_and_reports_skew() {
     let issue = ["identity", "issue", "petro", "--out", out, "--replace"];
     let refused = node.run(&issue);
     assert_eq!(refused.error(), "E-REFUSED");
-    let (_, clock) = refused.err.split_once("the clock of this machine is ").expect("named");
+    let (_, clock) = refused.err.split_once("this machine's clock is ").expect("named");
     let (seconds, rest) = clock.split_once(" s ").expect("by how much");
     assert!(rest.starts_with("behind the cluster's"), "{}", refused.err);
     // Allow for the response time.

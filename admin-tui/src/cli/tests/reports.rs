@@ -49,7 +49,7 @@ fn comparison_appears_in_brackets_and_extra_columns() {
     let compared = node.run(&["report", "queues", "--compare"]).ok();
     assert_eq!(line(&compared.out, "billing")[2..4], ["41 (20)", "38 (19)"]);
     assert_eq!(line(&compared.out, "sales")[2..4], ["5 (0)", "5 (0)"]);
-    assert!(compared.out.contains("the same time 7 days before"), "{}", compared.out);
+    assert!(compared.out.contains("the same period 7 days earlier"), "{}", compared.out);
     let csv = node.run(&["report", "queues", "--compare", "28", "--file", "-"]).ok();
     let mut lines = csv.out.lines().map(|line| line.split(',').collect::<Vec<_>>());
     let header = lines.next().expect("a header");
@@ -99,12 +99,12 @@ fn outbound_calls_have_own_table_and_last_columns() {
     }
     node.inside().boards.report = told;
     let plain = node.run(&["report", "queues"]).ok().out;
-    assert!(plain.contains("12 calls to customers, which `--calls` shows"), "{plain}");
+    assert!(plain.contains("12 outbound calls; use `--calls` to show them"), "{plain}");
     for report in ["queues", "agents", "sites"] {
         let calls = node.run(&["report", report, "--calls"]).ok().out;
         assert_eq!(line(&calls, "billing")[2..], ["12", "9", "10m"], "{calls}");
         assert_eq!(line(&calls, "sales")[2..], ["0", "0", "0s"], "{calls}");
-        assert!(!calls.contains("which `--calls` shows"), "{calls}");
+        assert!(!calls.contains("use `--calls` to show"), "{calls}");
     }
     let compared = node.run(&["report", "queues", "--calls", "--compare"]).ok();
     assert_eq!(line(&compared.out, "billing")[2..4], ["12 (1)", "9 (0)"]);
@@ -217,8 +217,11 @@ fn uncomputable_intervals_fail_with_cause() {
     let record = Some(record);
     node.inside().boards.records = vec![api::RecordedContact { record, amendments: Vec::new() }];
     for (zone, why) in [
-        ("", "why: it has a time beyond the year 2999"),
-        ("Mars/Base", "why: it has a time zone that cannot be read: \"Mars/Base\" is no time zone"),
+        ("", "why: the response contains a time after the year 2999"),
+        (
+            "Mars/Base",
+            "why: the response contains an invalid time zone: unknown time zone \"Mars/Base\"",
+        ),
     ] {
         let cluster = api::ClusterStatus { time_zone: zone.into(), ..Default::default() };
         node.inside().boards.cluster = Some(cluster);
@@ -253,7 +256,7 @@ fn search_in_deleted_range_warns() {
     let node = Node::start();
     node.inside().boards.deleted_before_ms = Some(1_797_804_000_000);
     let told = node.run(&["report", "contacts", "--from", "90d"]).ok().out;
-    assert!(told.contains("closed before 2026-12-20 22:00 are deleted"), "{told}");
+    assert!(told.contains("closed before 2026-12-20 22:00 have been deleted"), "{told}");
 }
 
 #[test]
@@ -327,5 +330,5 @@ fn range_rejected_by_node_is_invalid_argument() {
     let node = Node::start();
     let refused = node.run(&["report", "queues", "--from", "2020-01-01", "--to", "2026-01-01"]);
     assert_eq!(refused.error(), "E-INVALID-ARGUMENT");
-    assert!(refused.err.contains("why: a report is of 400 days at most"), "{}", refused.err);
+    assert!(refused.err.contains("why: a report can cover at most 400 days"), "{}", refused.err);
 }

@@ -98,14 +98,16 @@ fn transfer_runs_after_confirmation() {
     let answer = ran.expect("done");
     assert_eq!(answer.failure, None);
     assert!(
-        read.starts_with("node 1 (kyiv) leads in term 7; a node of lviv takes over.\n"),
+        read.starts_with(
+            "node 1 (kyiv) is the leader in term 7; leadership passes to a node at lviv.\n"
+        ),
         "{read}"
     );
-    assert!(read.contains("kyiv has leader priority 90"), "{read}");
-    assert!(read.ends_with("Move the lead of Three cities? [y/N]"), "{read}");
+    assert!(read.contains("kyiv has a higher leader priority (90)"), "{read}");
+    assert!(read.ends_with("Transfer leadership of Three cities? [y/N]"), "{read}");
     let text = answer.text;
     assert!(
-        text.starts_with("node 2 (lviv) leads now; before, it was node 1 (kyiv)\nkyiv has"),
+        text.starts_with("leadership transferred from node 1 (kyiv) to node 2 (lviv)\nkyiv has"),
         "{text}"
     );
     let lviv = LeaderChoice::Site(SiteId::new("lviv").expect("a slug"));
@@ -119,7 +121,11 @@ fn nothing_is_sent_without_confirmation() {
     assert_eq!(ran.expect_err("refused").code, ErrorCode::NotConfirmed);
     let (ran, _) = run_before(&node, None, &["--to", "2"]);
     let answer = ran.expect("the plan is printed");
-    assert!(answer.text.starts_with("node 1 (kyiv) leads in term 7; node 2 takes over"));
+    assert!(
+        answer
+            .text
+            .starts_with("node 1 (kyiv) is the leader in term 7; leadership passes to node 2")
+    );
     assert_eq!(answer.failure.map(|failure| failure.code), Some(ErrorCode::NeedsYes));
     let ran = node.run(&[&TRANSFER[..], &["--to", "2", "--dry-run"]].concat()).ok();
     assert_eq!(ran.out, answer.text);
@@ -147,7 +153,7 @@ fn transfer_to_current_leader_does_nothing() {
     let node = node();
     for to in [&["--to", "1"][..], &["--to-site", "kyiv"]] {
         let ran = node.run(&[&TRANSFER[..], to].concat()).ok();
-        assert_eq!(ran.out, "node 1 (kyiv) leads, as before\n");
+        assert_eq!(ran.out, "node 1 (kyiv) is still the leader\n");
     }
     assert_eq!(wishes(&node), []);
 }
@@ -155,10 +161,10 @@ fn transfer_to_current_leader_does_nothing() {
 #[test]
 fn rejected_transfer_reports_reason() {
     let node = node();
-    node.inside().stays = Some("node 2 does not answer".into());
+    node.inside().stays = Some("node 2 is not responding".into());
     let ran = node.run(&[&TRANSFER[..], &["--to", "2", "--yes"]].concat());
     assert_eq!(ran.error(), "E-REFUSED");
-    let why = "why: leader-stays: the leader stays: node 2 does not answer";
+    let why = "why: leader-stays: leadership was not transferred: node 2 is not responding";
     assert!(ran.err.contains(why), "{}", ran.err);
 }
 
@@ -168,14 +174,20 @@ fn unexpected_election_result_is_reported() {
     node.inside().elected = Some(3);
     let ran = node.run(&[&TRANSFER[..], &["--to", "2", "--yes"]].concat());
     assert_eq!(ran.error(), "E-LEADER-ELSEWHERE");
-    assert!(ran.err.contains("node 3 (dnipro) leads, and not node 2"), "{}", ran.err);
-    assert!(ran.out.starts_with("node 3 (dnipro) leads now; before, it was node 1"), "{}", ran.out);
+    assert!(ran.err.contains("the leader is node 3 (dnipro), not node 2"), "{}", ran.err);
+    assert!(
+        ran.out.starts_with("leadership transferred from node 1 (kyiv) to node 3 (dnipro)"),
+        "{}",
+        ran.out
+    );
 }
 
 #[test]
 fn transfer_fails_without_target_or_leader() {
     let node = node();
-    for (to, part) in [(["--to", "9"], "no node 9"), (["--to-site", "odesa"], "no site odesa")] {
+    for (to, part) in
+        [(["--to", "9"], "node 9 not found"), (["--to-site", "odesa"], "site odesa not found")]
+    {
         let ran = node.run(&[&TRANSFER[..], &to, &["--yes"]].concat());
         assert_eq!(ran.error(), "E-NOT-FOUND");
         assert!(ran.err.contains(part), "{}", ran.err);

@@ -56,11 +56,12 @@ fn level_is_raised_when_all_nodes_support_it() {
     let (now, next) = (now(), now() + 1);
     let node = node([Some(next); 3]);
     let status = node.run(&["cluster", "status"]).ok();
-    let ready =
-        format!("version {now}; version {next} is ready: `quorumcall cluster finalize-upgrade`");
+    let ready = format!(
+        "level {now}; level {next} is ready: activate it with `quorumcall cluster finalize-upgrade`"
+    );
     assert!(status.out.contains(&ready), "{}", status.out);
     let plan = node.run(&[&FINALIZE[..], &["--dry-run"]].concat()).ok();
-    assert!(plan.out.contains(&format!("rules: version {now} → {next}. There is no way back")));
+    assert!(plan.out.contains(&format!("feature level: {now} → {next}. This cannot be undone")));
     assert_eq!(raised(&node), [0; 0], "a plan changes nothing");
     let refused = node.run(&FINALIZE);
     assert_eq!(refused.error(), "E-NEEDS-YES");
@@ -68,7 +69,7 @@ fn level_is_raised_when_all_nodes_support_it() {
     let done = node.run(&[&FINALIZE[..], &YES].concat()).ok();
     assert!(done.out.starts_with("NODE  SITE"), "the plan is there to be read: {}", done.out);
     assert!(
-        done.out.ends_with(&format!("\n\nrules: version {now} → {next}: done\n")),
+        done.out.ends_with(&format!("\n\nfeature level: {now} → {next}: done\n")),
         "{}",
         done.out
     );
@@ -80,8 +81,8 @@ fn upgrade_names_old_and_unreachable_nodes() {
     let (now, next) = (now(), now() + 1);
     let node = node([Some(next), Some(now), None]);
     let words = format!(
-        "version {next} of the rules waits for node 2 (lviv), which knows version {now}; node 3 \
-         (dnipro), which is not heard of"
+        "feature level {next} is blocked by node 2 (lviv), which supports level {now}; node 3 \
+         (dnipro), which is unreachable"
     );
     let ran = node.run(&[&FINALIZE[..], &YES].concat());
     assert_eq!(ran.error(), "E-PRECONDITION");
@@ -105,7 +106,7 @@ fn upgrade_names_old_and_unreachable_nodes() {
 fn upgrade_does_nothing_at_highest_level() {
     let node = node([Some(now()); 3]);
     let ran = node.run(&[&FINALIZE[..], &YES].concat()).ok();
-    assert!(ran.out.contains("no program here knows a later one"), "{}", ran.out);
+    assert!(ran.out.contains("no node supports a higher one"), "{}", ran.out);
     assert_eq!(raised(&node), [0; 0]);
     let json = node.run(&[&FINALIZE[..], &YES, &["-o", "json"]].concat()).ok().json();
     assert_eq!(
@@ -131,17 +132,21 @@ fn older_node_cannot_report_upgrade_progress() {
     assert_eq!(ran.error(), "E-PRECONDITION");
     assert!(ran.err.contains("--endpoint"), "{}", ran.err);
     let status = node.run(&["cluster", "status"]).ok();
-    assert!(status.out.contains("does not say what programs know"), "{}", status.out);
+    assert!(status.out.contains("does not report supported feature levels"), "{}", status.out);
 }
 
 #[test]
 fn rejection_and_unknown_outcome_are_reported() {
     let next = now() + 1;
     let node = node([Some(next); 3]);
-    node.inside().waits = Some("node 2 (lviv) knows version 1".into());
+    node.inside().waits = Some("node 2 (lviv) supports feature level 1".into());
     let ran = node.run(&[&FINALIZE[..], &YES].concat());
     assert_eq!(ran.error(), "E-REFUSED");
-    assert!(ran.err.contains("upgrade-waits: node 2 (lviv) knows version 1"), "{}", ran.err);
+    assert!(
+        ran.err.contains("upgrade-waits: node 2 (lviv) supports feature level 1"),
+        "{}",
+        ran.err
+    );
     node.inside().waits = None;
     node.inside().fault = Fault::Unsure;
     let ran = node.run(&[&FINALIZE[..], &YES, &["--timeout", "1s"]].concat());

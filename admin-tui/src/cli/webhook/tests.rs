@@ -75,14 +75,14 @@ fn webhook_test_reports_receiver_response() {
     node.inside().configure(put).expect("granted");
     node.run(&[&ADD[..], &["--yes"]].concat()).ok();
     let list = || node.run(&["webhook", "list"]).ok().out;
-    assert!(list().contains("no gateway sends it"), "{}", list());
+    assert!(list().contains("no gateway is delivering its events"), "{}", list());
 
     report(&node, None);
     // Pretend that the gateway has already tested all future revisions.
     let tested = Revision(99);
     report(&node, Some(WebhookProgress { tested, ..WebhookProgress::default() }));
     let test = ["webhook", "test", "crm"];
-    assert_eq!(node.run(&test).ok().out, "crm takes events\n");
+    assert_eq!(node.run(&test).ok().out, "crm accepted the test event\n");
     is_documented(&node.run(&[&test[..], &["-o", "json"]].concat()).ok().json());
 
     let why = Label::new("the receiver answers 404 Not Found").ok();

@@ -83,13 +83,13 @@ fn ignored_lines_are_reported() {
     let long = "x".repeat(9_000);
     let notes = passed_over(&format!("{text}{long}=1\n"));
     let expected = [
-        "a.conf line 1: `touch here` was not run: what it prints is missing",
-        "a.conf line 2: ../b.conf is outside of the folder, and was not read",
-        "a.conf line 3: /b.conf is outside of the folder, and was not read",
-        "a.conf line 4: /dev/* is outside of the folder, and was not read",
-        "a.conf line 5: #if is not known",
-        "a.conf line 7: it includes nothing",
-        "a.conf line 8: longer than Asterisk reads",
+        "a.conf line 1: `touch here` was not executed, so its output is missing",
+        "a.conf line 2: ../b.conf is outside the configuration directory and was not read",
+        "a.conf line 3: /b.conf is outside the configuration directory and was not read",
+        "a.conf line 4: /dev/* is outside the configuration directory and was not read",
+        "a.conf line 5: unknown directive #if",
+        "a.conf line 7: include directive without a file name",
+        "a.conf line 8: line exceeds Asterisk's length limit",
     ];
     assert_eq!(notes, expected);
     assert_eq!(
@@ -101,16 +101,16 @@ fn ignored_lines_are_reported() {
 #[test]
 fn invalid_config_is_rejected_with_line_number() {
     for (text, line, part) in [
-        ("a=1", 1, "no [section]"),
+        ("a=1", 1, "outside any [section]"),
         ("[a]\n[b", 2, "]"),
         ("[a](!", 1, ")"),
-        ("\n[a](b)", 2, "[b] to make it from"),
-        ("[a](!)\n[a](+)", 2, "[a] to go on with"),
-        ("[a]\n[a](+x=y)", 2, "[a] to go on with"),
-        ("[a]\n[a](+x=.*)", 2, "not understood"),
-        ("#include b.conf", 1, "no file b.conf"),
-        ("#include *.txt", 1, "no file *.txt"),
-        ("#include a.conf", 1, "include each other"),
+        ("\n[a](b)", 2, "[b] to inherit from"),
+        ("[a](!)\n[a](+)", 2, "[a] to append to"),
+        ("[a]\n[a](+x=y)", 2, "[a] to append to"),
+        ("[a]\n[a](+x=.*)", 2, "invalid filter"),
+        ("#include b.conf", 1, "file b.conf not found"),
+        ("#include *.txt", 1, "file *.txt not found"),
+        ("#include a.conf", 1, "includes are nested"),
     ] {
         let error = read(&[("a.conf", text)]).expect_err(text);
         assert!(error.starts_with(&format!("a.conf line {line}: ")), "{text:?}: {error}");
@@ -122,7 +122,7 @@ fn invalid_config_is_rejected_with_line_number() {
 fn exponential_expansion_is_bounded() {
     let doubled = (1..40).map(|n| format!("[{n}]({0},{0})\n", n - 1)).collect::<String>();
     let error = read(&[("a.conf", &format!("[0]\na=1\n{doubled}"))]).expect_err("too many");
-    assert!(error.contains("more than 2000000 settings"), "{error}");
+    assert!(error.contains("too many settings (limit: 2000000)"), "{error}");
     let error = read(&[("a.conf", "#include *"), ("b.conf", "#include *")]).expect_err("a circle");
     assert!(error.contains("more than"), "{error}");
 }

@@ -108,5 +108,5 @@ fn new_object_reports_only_non_default_fields() {
     let calendar = compiled(HOURS, NOW).remove(0);
     let change = added(&Object::of(&calendar), &calendar);
     let open = change.fields.last().expect("fields");
-    assert_eq!((&*open.field, open.after.as_deref()), ("open", Some("115 openings")));
+    assert_eq!((&*open.field, open.after.as_deref()), ("open", Some("115 opening periods")));
 }

@@ -55,9 +55,12 @@ fn breaks_and_dispositions_match_file() {
 fn duplicate_key_and_unknown_queue_are_rejected() {
     let twice = LISTS.replace("[[disposition]]", "[[break]]").replace("queues = [\"a\"]", "");
     let refused = crate::centre_file::CentreFile::parse(&with(&twice)).unwrap_err();
-    let why = "break sold: configuration refused: another one has this key";
+    let why = "break sold: invalid configuration: this key is already in use";
     assert_eq!(refused.to_string(), why);
     let unknown = LISTS.replace("[\"a\"]", "[\"c\"]");
     let refused = crate::centre_file::CentreFile::parse(&with(&unknown)).unwrap_err();
-    assert_eq!(refused.to_string(), "disposition sold names the queue c, which is not in the file");
+    assert_eq!(
+        refused.to_string(),
+        "disposition sold refers to queue c, which is not defined in the file"
+    );
 }

@@ -32,12 +32,12 @@ fn plan_previews_effect_on_customers_and_agents() {
         let plan = diff_file(&node, FILE, args).ok().out;
         assert!(plan.lines().any(|line| line.starts_with(words)), "{words}: {plan}");
     };
-    tells(&[], "1 contact is offered to an agent at once");
+    tells(&[], "1 contact is offered to an agent immediately");
     tells(&[], "queue general, agents logged in: 0 → 1");
-    tells(&["--prune"], "agent anna: it would be REFUSED now: ");
+    tells(&["--prune"], "agent anna: the command would currently be REJECTED: ");
     assert!(node.inside().commands.is_empty());
     node.inside().fault = Fault::KnowsNoPreviews;
-    tells(&[], "no node can tell now what follows");
+    tells(&[], "no node can preview the effect at the moment");
 }
 
 #[test]
@@ -46,7 +46,7 @@ fn plan_warns_when_queue_would_reject_new_contacts() {
     let short = FILE.replace("name = \"Billing\"", "name = \"Billing\"\nlength_max = 1");
     let short = short.replace("voice = 2", "chat = 1");
     let plan = diff_file(&node, &short, &[]).ok().out;
-    assert!(plan.contains("billing: new contacts are TURNED AWAY"), "{plan}");
+    assert!(plan.contains("billing: new contacts are REJECTED"), "{plan}");
 }
 
 #[test]
@@ -56,7 +56,7 @@ fn plan_warns_that_removed_ingress_needs_new_certificate() {
     let put = ConfigCommand::PutPrincipal { principal: edge, roles, site: None, expected: None };
     node.inside().must(ADMIN, put);
     let plan = diff_file(&node, FILE, &["--prune"]).ok().out;
-    assert!(plan.contains("edge-old is CUT OFF, and needs a new certificate"), "{plan}");
+    assert!(plan.contains("edge-old LOSES ACCESS, and will need a new certificate"), "{plan}");
 }
 
 #[test]
@@ -68,5 +68,5 @@ fn viewer_sees_no_permission_rejection_in_plan() {
     let path = node.file("centre.toml", FILE);
     let identity = node.identity("vera", &[node.address]);
     let plan = run_as(&identity, &["diff", "-f", path.to_str().expect("UTF-8")]).ok().out;
-    assert!(plan.contains("~ agent petro") && !plan.contains("REFUSED"), "{plan}");
+    assert!(plan.contains("~ agent petro") && !plan.contains("REJECTED"), "{plan}");
 }

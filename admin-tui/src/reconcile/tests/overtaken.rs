@@ -77,12 +77,12 @@ fn concurrently_modified_plan_is_rejected_as_stale() {
     let rename = ConfigCommand::PutAgent { config, expected: None };
     let (seen, answer) = apply_with(&node, 0, rename, &changed);
     assert!(seen.contains("queues.a: 1 → (none)"), "{seen}");
-    assert!(seen.ends_with("Change Three cities (1 added, 2 changed)? [y/N]"), "{seen}");
+    assert!(seen.ends_with("Apply changes to Three cities (1 added, 2 changed)? [y/N]"), "{seen}");
     let failure = answer.failure.expect("stale");
     assert_eq!(failure.code, ErrorCode::StalePlan);
-    assert!(failure.why.contains("anna is at revision 2, not 1"), "{failure}");
+    assert!(failure.why.contains("anna has changed (revision 2, expected 1)"), "{failure}");
     assert!(answer.text.contains("done        ~ queue a"), "{}", answer.text);
-    assert!(answer.text.contains("REFUSED     ~ agent anna (revision 1)"), "{}", answer.text);
+    assert!(answer.text.contains("REJECTED    ~ agent anna (revision 1)"), "{}", answer.text);
 
     let again = apply_file(&node, &changed, &[]).ok();
     assert!(again.out.contains("done        ~ agent anna (revision 2)"), "{}", again.out);
@@ -106,7 +106,10 @@ fn concurrent_change_between_agent_parts_is_not_overwritten() {
     let (_, answer) = apply_with(&node, 1, join, &file);
     let failure = answer.failure.expect("stale");
     assert_eq!(failure.code, ErrorCode::StalePlan);
-    assert!(failure.what.ends_with("; that of agent anna was made only in part"), "{failure}");
+    assert!(
+        failure.what.ends_with("; the change to agent anna was only partly applied"),
+        "{failure}"
+    );
     let inside = node.inside();
     let teams = &inside.centre.agent(&anna()).expect("there").teams;
     assert_eq!(teams.iter().map(ToString::to_string).collect::<Vec<_>>(), ["night"]);

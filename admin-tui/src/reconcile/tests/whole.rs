@@ -51,7 +51,7 @@ fn rules_of_hours_are_kept(rules: u32) {
     assert_eq!(kept(&node), (vec![None], 5));
     let plan = diff_file(&node, &other, &["--check"]);
     assert_eq!(plan.error(), "E-DRIFT");
-    assert!(plan.out.contains("goes on by"), "{}", plan.out);
+    assert!(plan.out.contains("recurrence"), "{}", plan.out);
     apply_file(&node, &other, &[]).ok();
     assert_eq!(kept(&node), (all, 5));
 }
@@ -152,7 +152,7 @@ fn customer_attributes_match_file() {
     begin_anew(&node, 2);
     let refused = apply_file(&node, &file, &[]);
     assert_eq!(refused.error(), "E-REFUSED");
-    assert!(refused.err.contains("needs version 3 of the rules"), "{}", refused.err);
+    assert!(refused.err.contains("requires feature level 3"), "{}", refused.err);
 }
 
 #[test]
@@ -277,5 +277,5 @@ fn newest_fields_are_applied_or_rejected() {
     assert!(again.out.starts_with("no changes: "), "{}", again.out);
     begin_anew(&node, 3);
     let refused = apply_file(&node, &file, &[]);
-    assert!(refused.err.contains("needs version 4 of the rules"), "{}", refused.err);
+    assert!(refused.err.contains("requires feature level 4"), "{}", refused.err);
 }

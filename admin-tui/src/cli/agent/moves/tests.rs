@@ -99,7 +99,7 @@ fn temporary_move_expires() {
     let node = node(1);
     let ran = moved(&node, &["agent-00", "--to", "billing", "--for", "1h"]).ok();
     assert!(ran.out.contains("general 2, sales 1  billing 1  done"), "{}", ran.out);
-    assert!(ran.out.contains("1 agent moves, back by themselves"), "{}", ran.out);
+    assert!(ran.out.contains("1 agent to move, reverts automatically"), "{}", ran.out);
     assert_eq!(serves(&node, "agent-00"), queues(&[("billing", 1)]));
     let (commands, back) = {
         let inside = node.inside();
@@ -119,7 +119,7 @@ fn temporary_move_expires() {
     // A permanent move starts from the agent's usual queues.
     show(&node);
     let ran = moved(&node, &["agent-00", "--from", "sales", "--to", "billing"]).ok();
-    assert!(ran.out.contains("agent-00 is moved until"), "{}", ran.out);
+    assert!(ran.out.contains("agent-00 already has a temporary move until"), "{}", ran.out);
     assert_eq!(serves(&node, "agent-00"), queues(&[("billing", 1), ("general", 2)]));
     assert!(node.inside().centre.agent(&agent("agent-00")).expect("there").moved.is_none());
 }
@@ -180,7 +180,7 @@ fn filter_moves_and_lists_all_matching_agents() {
 
     show(&node);
     let none = moved(&node, &["--queue", "general", "--to", "billing"]).ok();
-    assert!(none.out.starts_with("no agent matches"), "{}", none.out);
+    assert!(none.out.starts_with("no matching agents"), "{}", none.out);
 }
 
 #[test]
@@ -194,7 +194,8 @@ fn stale_agent_is_skipped_and_others_are_moved() {
     let ran = moved(&node, &["--queue", "general", "--to", "billing", "-o", "json"]);
     assert_eq!(ran.error(), "E-STALE-PLAN");
     assert!(
-        ran.err.contains("agent-01 was not moved") && ran.err.contains("look again"),
+        ran.err.contains("agent-01 was not moved")
+            && ran.err.contains("review the remaining agents"),
         "{}",
         ran.err
     );
@@ -232,7 +233,7 @@ fn unknown_ids_move_no_agents() {
         assert_eq!(moved(&node, args).error(), "E-NOT-FOUND", "{args:?}");
     }
     let so = moved(&node, &["olha", "--to", "sales"]).ok();
-    assert!(so.out.contains("unchanged") && so.out.contains("0 agents move"), "{}", so.out);
+    assert!(so.out.contains("unchanged") && so.out.contains("0 agents to move"), "{}", so.out);
     assert_eq!(node.inside().commands.len(), 0);
 }
 
@@ -280,6 +281,6 @@ fn plan_reports_combined_effect_of_moves() {
     assert_eq!(numbers("general"), ["0", "0", "2"]);
     node.inside().fault = Fault::KnowsNoPreviews;
     let told = plan();
-    assert!(told.contains("no node can tell now what follows"), "{told}");
-    assert!(!told.contains("no queue would notice"), "{told}");
+    assert!(told.contains("no node can preview the effect at the moment"), "{told}");
+    assert!(!told.contains("no queues affected"), "{told}");
 }

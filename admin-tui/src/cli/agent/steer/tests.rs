@@ -55,7 +55,7 @@ fn busy_agent_becomes_not_ready_once_idle() {
     is_documented(&json);
     assert_eq!(
         (&json["action"], &json["agents"][0]["then"]),
-        (&"not-ready".into(), &"not ready once free".into())
+        (&"not-ready".into(), &"not ready after current contacts".into())
     );
     let agent = AgentId::new("anna").expect("a slug");
     let pending = node.inside().centre.agent(&agent).expect("there").pending.clone();
@@ -115,7 +115,7 @@ fn log_out_plan_names_orphaned_conversations() {
     let agent = connect(&node);
     let log_out = ["log-out", &agent, "--reason", "gone home"];
     let plan = node.run(&[&["agent"], &log_out[..], &["--dry-run"]].concat()).ok();
-    for part in ["1 conversation goes on", "WITHOUT THE AGENT"] {
+    for part in ["1 conversation continues", "WITHOUT THE AGENT"] {
         assert!(plan.out.contains(part), "{part}: {}", plan.out);
     }
     assert_eq!(node.sent(), []);
@@ -181,7 +181,7 @@ fn log_out_fails_if_conversation_began_after_plan() {
     let refused =
         run(&cli.options, args, Deed::LogOut, &mut Reader(&node)).expect_err("a stale plan");
     assert_eq!(refused.code, ErrorCode::StalePlan);
-    assert!(refused.why.contains("has begun a conversation"), "{refused}");
+    assert!(refused.why.contains("started a conversation"), "{refused}");
     assert_eq!(node.sent(), []);
 }
 

@@ -86,25 +86,25 @@ fn waiting_contact_is_explained() {
         told,
         [
             "contact c-1: queued in billing",
-            "  voice, priority 2, at kyiv, by edge-kyiv",
+            "  voice, priority 2, at kyiv, via edge-kyiv",
             "  arrived 2027-02-01 09:59:47Z, 13s ago",
-            "  its place is as if it had arrived 1m 30s earlier",
-            "  4 contacts wait in an earlier place",
-            "  in this queue for 13s, in step 1 of 2",
+            "  queued with a head start of 1m 30s",
+            "  4 contacts ahead in the queue",
+            "  in this queue for 13s, at step 1 of 2",
             "",
             "next",
-            "  2027-02-01 10:00:07Z, in 7s: it reaches step 2: also agents who serve general; \
-             10s ahead in the queue",
+            "  2027-02-01 10:00:07Z, in 7s: routing widens to step 2: also agents serving general; \
+             head start of 10s",
             "",
-            "why no agent has it, of 23 agents",
-            "      21 without the skill english, or with too little of it",
-            "       2 with as much as they can handle at once",
+            "why agents are excluded (23 agents)",
+            "      21 lacking the skill english at the required level",
+            "       2 at full capacity",
             "",
-            "offers that failed",
+            "unsuccessful offers",
             "  2027-02-01 09:59:48Z  anna: declined after 10s",
-            "    not offered it again for another 58s",
+            "    not offered to this agent for another 58s",
             "",
-            "NO LEADER that node 1 knows of: this may be out of date",
+            "NO LEADER is known to node 1; this data may be out of date",
             told.last().copied().unwrap_or_default(),
         ]
     );
@@ -119,7 +119,7 @@ fn next_event_is_identified_by_its_time() {
         (story.next.kind, story.next.text)
     };
     let (kind, text) = next(|why, _| why.next_review_ms = Some(NOW + 58_000));
-    assert_eq!((kind, &*text), (Some("cool-down"), "anna may be offered it again"));
+    assert_eq!((kind, &*text), (Some("cool-down"), "the contact can be offered to anna again"));
     let (kind, _) = next(|_, queue| {
         queue.steps.truncate(1);
         let policy = stored::site_policy::LocalFirst { spill_after_ms: 20_000 };
@@ -130,7 +130,7 @@ fn next_event_is_identified_by_its_time() {
     let (kind, _) = next(|why, _| why.next_review_ms = Some(NOW + 1));
     assert_eq!(kind, Some("preferred"));
     let (kind, text) = next(|why, _| why.next_review_ms = None);
-    assert_eq!((kind, &*text), (None, "an agent becomes free, or the customer leaves"));
+    assert_eq!((kind, &*text), (None, "an agent becomes available, or the customer abandons"));
     let (kind, text) = next(|why, _| {
         why.stage = "offered".into();
         why.with = Some(stored::Engagement {
@@ -140,19 +140,19 @@ fn next_event_is_identified_by_its_time() {
         });
     });
     assert_eq!(kind, Some("offer-timeout"));
-    assert_eq!(text, "it goes back to its place, if petro has not answered");
+    assert_eq!(text, "the contact returns to its queue position unless petro answers");
 }
 
 #[test]
 fn queue_position_is_explained_by_head_start() {
-    assert_eq!(position_text(5_000, 5_000), "its place is by its arrival");
-    assert_eq!(position_text(100_000, 10_000), "its place is as if it had arrived 1m 30s earlier");
+    assert_eq!(position_text(5_000, 5_000), "queued by arrival time");
+    assert_eq!(position_text(100_000, 10_000), "queued with a head start of 1m 30s");
     let strict = acd::limits::HEAD_START_STRICT.0;
     assert_eq!(
         position_text(NOW, (NOW - strict) as i64),
-        "its place is before all without strict priority"
+        "queued ahead of all contacts without strict priority"
     );
-    assert_eq!(position_text(0, -5), "its place is before all without strict priority");
+    assert_eq!(position_text(0, -5), "queued ahead of all contacts without strict priority");
 }
 
 #[test]
@@ -169,10 +169,7 @@ fn closed_contact_is_reported_as_closed() {
         ..api::GetContactResponse::default()
     };
     let text = Over::of(&id, place(Some(closed))).expect("known").table();
-    assert!(
-        text.starts_with("contact c-1: closed: the customer left before an answer, "),
-        "{text}"
-    );
+    assert!(text.starts_with("contact c-1: closed: abandoned before being answered, "), "{text}");
     let unknown = Over::of(&id, place(None)).expect_err("unknown");
     assert_eq!(unknown.code, ErrorCode::NotFound);
 }

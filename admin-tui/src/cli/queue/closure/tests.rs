@@ -28,9 +28,9 @@ fn closure_keeps_positions_of_waiting_contacts() {
     for part in [
         "plan: close billing\n",
         "closed until ",
-        "new contacts are TURNED AWAY",
-        "1 contact waits, and keeps its place",
-        "agents keep the contacts that they have",
+        "new contacts are REJECTED",
+        "1 waiting contact keeps its position",
+        "agents keep their current contacts",
         "close billing: done, revision 2",
     ] {
         assert!(ran.out.contains(part), "{part}: {}", ran.out);
@@ -51,7 +51,7 @@ fn closure_keeps_positions_of_waiting_contacts() {
     node.show();
     let again = node.run(&["queue", "reopen", "billing", "--yes"]);
     assert_eq!(again.error(), "E-PRECONDITION");
-    assert!(again.out.contains("NO  nobody has closed it"), "{}", again.out);
+    assert!(again.out.contains("NO  the queue has not been closed manually"), "{}", again.out);
 }
 
 #[test]
@@ -67,10 +67,10 @@ fn plan_warns_when_overflow_target_is_closed() {
         assert!(out.contains(words), "{words}: {out}");
     };
     let close_sales = [&["queue", "close", "sales", "--for", "1h"][..], &AGREED].concat();
-    tells(&close_sales, "new contacts wait in billing");
-    tells(&[&CLOSE[..], &AGREED].concat(), "sales: new contacts are TURNED AWAY");
-    tells(&close_sales, "new contacts are TURNED AWAY");
-    tells(&["queue", "reopen", "billing", "--yes"], "sales: new contacts wait in billing");
+    tells(&close_sales, "new contacts overflow to billing");
+    tells(&[&CLOSE[..], &AGREED].concat(), "sales: new contacts are REJECTED");
+    tells(&close_sales, "new contacts are REJECTED");
+    tells(&["queue", "reopen", "billing", "--yes"], "sales: new contacts overflow to billing");
 }
 
 #[test]
@@ -94,7 +94,7 @@ fn flush_rejects_waiting_contacts() {
     );
     assert_eq!(node.sent(), []);
     let ran = node.run(&[&flush[..], &AGREED].concat()).ok();
-    assert!(ran.out.contains("1 contact is TURNED AWAY"), "{}", ran.out);
+    assert!(ran.out.contains("1 contact is REJECTED"), "{}", ran.out);
     assert_eq!(node.inside().centre.counts().0, 2, "those before agents stay");
 }
 
@@ -116,7 +116,7 @@ fn callbacks_are_not_counted_as_rejected() {
     drop(inside);
     node.show();
     let ran = node.run(&[&CLOSE[..], &["--flush"], &AGREED].concat()).ok();
-    assert!(ran.out.contains("3 contacts are TURNED AWAY"), "{}", ran.out);
+    assert!(ran.out.contains("3 contacts are REJECTED"), "{}", ran.out);
     assert_eq!(node.inside().centre.counts().0, 1, "the callback stays");
 }
 
@@ -151,7 +151,7 @@ fn stale_plan_closes_nothing() {
     let node = Node::at_work();
     let late = node.run(&[&CLOSE[..], &AGREED, &["--expected", "7"]].concat());
     assert_eq!(late.error(), "E-STALE-PLAN");
-    assert!(late.err.contains("at revision 1, not 7"), "{}", late.err);
+    assert!(late.err.contains("current revision is 1, not 7"), "{}", late.err);
     assert_eq!(node.sent(), []);
     // Another operator changes the queue before the dashboard snapshots show it.
     let reopen = ConfigCommand::CloseQueue {
