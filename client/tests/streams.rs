@@ -444,7 +444,7 @@ async fn ingress_ignores_new_epoch_while_old_one_commits() {
     nodes[0].revive();
     let refused = ingress_news(&mut edge, |news| match news {
         IngressNews::Detached { why, streams, .. } => {
-            why.contains("another life").then_some(streams)
+            why.contains("different cluster epoch").then_some(streams)
         }
         _ => None,
     });

@@ -101,7 +101,7 @@ fn apply_is_idempotent() {
     assert!(node.inside().commands.is_empty(), "a diff changes nothing");
 
     let applied = apply_file(&node, &example(), &["--reason", "spring"]).ok();
-    assert!(applied.out.contains("changes made"), "{}", applied.out);
+    assert!(applied.out.contains("changes applied"), "{}", applied.out);
     assert_eq!(node.inside().centre.counts(), (0, 1, 3, 3));
     let reasons: Vec<_> = node.inside().commands.iter().map(|(_, reason)| reason.clone()).collect();
     assert!(reasons.iter().all(|r| r.as_ref().is_some_and(|r| r.as_str() == "spring")));
@@ -194,7 +194,11 @@ fn unlisted_objects_remain_unless_pruned() {
 
     let plan = diff_file(&node, TWO_QUEUES, &["--prune"]).ok();
     assert!(plan.out.contains("- queue billing (revision 2)\n"), "{}", plan.out);
-    assert!(plan.out.contains("kept: principal olena, which is you\n"), "{}", plan.out);
+    assert!(
+        plan.out.contains("kept principal olena: you cannot remove your own principal\n"),
+        "{}",
+        plan.out
+    );
     let pruned = prune(&node, TWO_QUEUES, &["-o", "json"]).ok().json();
     assert_eq!(pruned["summary"]["not_done"], 0);
     assert_eq!(node.inside().centre.counts(), (0, 1, 2, 1));
@@ -233,7 +237,7 @@ fn empty_file_is_rejected_before_connecting() {
     ] {
         let refused = apply_file(&node, content, args);
         assert_eq!(refused.error(), "E-CENTRE-REFUSED", "{content:?} {args:?}");
-        assert!(refused.err.contains("it names nothing"), "{}", refused.err);
+        assert!(refused.err.contains("the file defines no sites"), "{}", refused.err);
     }
     assert_eq!(diff_file(&node, "", &["--prune"]).error(), "E-CENTRE-REFUSED");
     assert_eq!(node.inside().centre.counts(), (0, 1, 2, 1));
@@ -246,14 +250,14 @@ fn mass_removal_needs_more_than_yes() {
     apply_file(&node, &with_agents(7), &[]).ok();
     // Simulates a file truncated by a full disk.
     let plan = diff_file(&node, TWO_QUEUES, &["--prune"]).ok();
-    assert!(plan.out.contains("\n7 removed: 7 of 8 agents GO\n"), "{}", plan.out);
+    assert!(plan.out.contains("\n7 removed: REMOVES 7 of 8 agents\n"), "{}", plan.out);
     let refused = apply_file(&node, TWO_QUEUES, &["--prune", "--reason", "weekly"]);
     assert_eq!(refused.error(), "E-REMOVALS");
     assert!(refused.err.contains("removes 7 of 8 agents"), "{}", refused.err);
     assert!(refused.err.contains("--removes 7"), "{}", refused.err);
     let another = apply_file(&node, TWO_QUEUES, &["--prune", "--removes", "6"]);
     assert_eq!(another.error(), "E-REMOVALS");
-    assert!(another.err.contains("removes 7, not 6"), "{}", another.err);
+    assert!(another.err.contains("removals in the plan is 7, not 6"), "{}", another.err);
     assert_eq!(node.inside().centre.counts(), (0, 8, 2, 1));
 
     // First a routine removal of less than half, then a mass removal with the right count.
@@ -314,7 +318,7 @@ fn interactive_mass_removal_requires_typing_count() {
     let mut terminal = Says("yes", String::new());
     let refused = apply(&options, &args, &mut terminal).expect_err("a yes is too little");
     assert_eq!(refused.code, ErrorCode::NotConfirmed);
-    let question = "Write `remove 7` to change Three cities (7 of 8 agents GO):";
+    let question = "Type `remove 7` to change Three cities (REMOVES 7 of 8 agents):";
     assert_eq!(terminal.1, question);
     assert_eq!(node.inside().centre.counts(), (0, 8, 2, 1));
     let done = apply(&options, &args, &mut Says("remove 7", String::new())).expect("agreed");
@@ -330,13 +334,13 @@ fn object_in_use_is_not_pruned_and_user_is_named() {
     node.inside().configure(add).expect("an operator");
     let refused = prune(&node, TWO_QUEUES, &[]);
     assert_eq!(refused.error(), "E-REFUSED");
-    assert!(refused.err.contains("in-use: lviv is used by node 2"), "{}", refused.err);
+    assert!(refused.err.contains("in-use: lviv is in use by node 2"), "{}", refused.err);
     assert!(
-        refused.err.contains("changes were made; that of site lviv was not"),
+        refused.err.contains("changes were applied; the change to site lviv failed"),
         "{}",
         refused.err
     );
-    assert!(refused.out.contains("REFUSED     - site lviv (revision 1)"), "{}", refused.out);
+    assert!(refused.out.contains("REJECTED    - site lviv (revision 1)"), "{}", refused.out);
     assert!(refused.out.contains("done        - queue billing"), "{}", refused.out);
 }
 
@@ -420,8 +424,8 @@ fn apply_stops_at_first_unauthorised_change() {
     let path = node.file("mine.toml", &file);
     let refused = run_as(&identity, &["apply", "-f", path.to_str().expect("UTF-8"), "--yes"]);
     assert_eq!(refused.error(), "E-NOT-PERMITTED");
-    assert!(refused.err.contains("one of the roles: operator, admin"), "{}", refused.err);
-    assert!(refused.out.contains("not tried   + queue a"), "sites come first: {}", refused.out);
+    assert!(refused.err.contains("one of these roles: operator, admin"), "{}", refused.err);
+    assert!(refused.out.contains("skipped     + queue a"), "sites come first: {}", refused.out);
 }
 
 #[test]
@@ -462,8 +466,11 @@ fn an_outcome_that_nobody_knows_is_told_as_such() {
     let unsure = apply(&options, &args, &mut crate::terminal::StandardTerminal).expect("told");
     let failure = unsure.failure.expect("nobody knows");
     assert_eq!(failure.code, ErrorCode::OutcomeUnknown);
-    assert!(failure.what.contains("0 of 4 changes were made"), "{failure}");
-    assert!(failure.what.contains("it is not known whether that of site kyiv was"), "{failure}");
+    assert!(failure.what.contains("0 of 4 changes were applied"), "{failure}");
+    assert!(
+        failure.what.contains("the outcome of the change to site kyiv is unknown"),
+        "{failure}"
+    );
     let told: serde_json::Value = serde_json::from_str(&unsure.text).expect("JSON");
     let outcome = |row: usize| told["changes"][row]["outcome"].as_str().expect("a word").to_owned();
     assert_eq!((outcome(0), outcome(1)), ("unknown".into(), "not-tried".into()));

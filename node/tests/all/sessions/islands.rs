@@ -361,7 +361,7 @@ async fn partitioned_site_serves_callers_and_merges() {
     let (mut anna, _) = anna_comes(&cluster, origin()).await;
     edge.must(from_olha("c-1")).await;
     let first = connect(&mut edge, &mut anna, "c-1").await;
-    assert_eq!(refusal(&cluster, 1).await, "this node hears a majority");
+    assert_eq!(refusal(&cluster, 1).await, "this node can still reach a quorum");
 
     cut_off(&cluster).await;
     let elsewhere = islands(&cluster, 2, EDGE).get_island(api::GetIslandRequest {}).await;
@@ -492,10 +492,10 @@ async fn two_nodes_alone() -> Cluster {
 async fn site_with_two_nodes_has_one_island() {
     let cluster = two_nodes_alone().await;
     begun(&cluster, 1).await;
-    let hears = "this node hears a majority";
+    let hears = "this node can still reach a quorum";
     let why = async || Some(refusal(&cluster, 2).await).filter(|why| why != hears);
     let why = answered("it does not hear one any more, either", why).await;
-    assert_eq!(why, "node 1 has an island already");
+    assert_eq!(why, "node 1 is already running in island mode");
     assert_eq!(told(&cluster, 2).await.island, None);
 }
 

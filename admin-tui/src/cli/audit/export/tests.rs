@@ -54,12 +54,12 @@ fn export_resumes_after_truncated_last_line() {
     let path = folder.path().join("trail.jsonl");
     let export = || node.run(&["audit", "export", path.to_str().expect("a path")]).ok().out;
     has(&node, &all[..3], &all[..3]);
-    assert!(export().starts_with("3 acts added"));
+    assert!(export().starts_with("appended 3 audit entries"));
     let whole = fs::read(&path).expect("a file");
     fs::write(&path, &whole[..whole.len() - 9]).expect("a file");
     has(&node, &all, &all);
-    assert!(export().starts_with("3 acts added"));
-    assert!(export().starts_with("0 acts added"));
+    assert!(export().starts_with("appended 3 audit entries"));
+    assert!(export().starts_with("appended 0 audit entries"));
     let text = fs::read_to_string(&path).expect("a file");
     let lines = text.lines().map(|line| serde_json::from_str(line).expect("JSON"));
     let lines: Vec<serde_json::Value> = lines.collect();
@@ -93,8 +93,11 @@ fn export_resumes_after_restore_from_older_backup() {
     has(&node, &anew, &anew);
     let ran = export();
     assert_eq!(ran.error(), "E-AUDIT-BROKEN");
-    assert!(ran.out.starts_with("2 acts added") && ran.err.contains("another act 3"), "{ran:?}");
-    assert!(export().ok().out.starts_with("0 acts added"));
+    assert!(
+        ran.out.starts_with("appended 2 audit entries") && ran.err.contains("a different entry 3"),
+        "{ran:?}"
+    );
+    assert!(export().ok().out.starts_with("appended 0 audit entries"));
     assert_eq!(fs::read_to_string(&path).expect("a file").lines().count(), 7);
 }
 
@@ -104,7 +107,7 @@ fn export_resumes_after_island_merge() {
     let path = folder.path().join("trail.jsonl");
     let export = || node.run(&["audit", "export", path.to_str().expect("a path")]).ok().out;
     has(&node, &all[..3], &all[..3]);
-    assert!(export().starts_with("3 acts added"));
+    assert!(export().starts_with("appended 3 audit entries"));
     let mut trail = all[..3].to_vec();
     // The island's entry is older than those the cluster wrote in the meantime.
     for at in [all[0].at, all[4].at] {
@@ -112,8 +115,8 @@ fn export_resumes_after_island_merge() {
         act.link = Some(AuditLink::after(trail.last().and_then(|last| last.link), &act));
         trail.push(act);
         has(&node, &trail, &trail);
-        assert!(export().starts_with("1 act added"), "{at:?}");
-        assert!(export().starts_with("0 acts added"), "{at:?}");
+        assert!(export().starts_with("appended 1 audit entry"), "{at:?}");
+        assert!(export().starts_with("appended 0 audit entries"), "{at:?}");
     }
 }
 
@@ -139,14 +142,14 @@ fn export_continues_and_detects_gaps_after_rotation() {
         has(&node, &all[..2], &all[..2]);
         export().ok();
         rotate(&path).expect("rotated");
-        assert!(export().ok().out.starts_with("0 acts added"));
+        assert!(export().ok().out.starts_with("appended 0 audit entries"));
         has(&node, &all[..4], &all[..4]);
         export().ok();
         assert_eq!(numbers(&path), [3, 4]);
         node.run(&["audit", "verify", path.to_str().expect("a path")]).ok();
         rotate(&path).expect("rotated");
         has(&node, &all[5..], &all);
-        assert!(export().err.contains("act 5 is missing"));
+        assert!(export().err.contains("audit entry 5 is missing"));
         assert_eq!(numbers(&path), [6, 7]);
     }
 }
@@ -167,7 +170,7 @@ fn deleted_export_is_rewritten_without_resending() {
     }
     assert_eq!(std::iter::from_fn(|| socket.recv(&mut [0; 8192]).ok()).count(), 3);
     has(&node, &all[4..], &all);
-    assert!(export().err.contains("act 4 is missing"));
+    assert!(export().err.contains("audit entry 4 is missing"));
 }
 
 #[test]
@@ -176,9 +179,9 @@ fn cursor_file_resumes_an_export_to_a_device() {
     let cursor = folder.path().join("cursor").display().to_string();
     let export = || node.run(&["audit", "export", "/dev/null", "--cursor-file", &cursor]);
     has(&node, &all[..2], &all[..2]);
-    assert!(export().ok().out.starts_with("2 acts added"));
+    assert!(export().ok().out.starts_with("appended 2 audit entries"));
     has(&node, &all, &all);
-    assert!(export().ok().out.starts_with("1 act added"));
+    assert!(export().ok().out.starts_with("appended 1 audit entry"));
     fs::write(&cursor, "something else").expect("a file");
     assert_eq!(export().error(), "E-PRECONDITION");
 }
@@ -193,9 +196,9 @@ fn concurrent_exports_to_one_file_are_rejected() {
     other.lock().expect("its lock");
     let refused = export();
     assert_eq!(refused.error(), "E-PRECONDITION");
-    assert!(refused.err.contains("another export writes it now"), "{refused:?}");
+    assert!(refused.err.contains("another export is writing to the file"), "{refused:?}");
     drop(other);
-    assert!(export().ok().out.starts_with("1 act added"));
+    assert!(export().ok().out.starts_with("appended 1 audit entry"));
 }
 
 #[test]
@@ -212,7 +215,7 @@ fn incomplete_log_or_newer_cluster_writes_nothing() {
     node.inside().boards.cluster = Some(later);
     assert_eq!(export().error(), "E-PRECONDITION");
     node.inside().boards.cluster = None;
-    assert!(export().ok().out.starts_with("3 acts added"));
+    assert!(export().ok().out.starts_with("appended 3 audit entries"));
 }
 
 #[test]
@@ -222,13 +225,13 @@ fn missing_entries_are_reported_and_others_written() {
     has(&node, &[&all[..2], &all[3..]].concat(), &all);
     let ran = export();
     assert_eq!((ran.error(), ran.out.lines().count()), ("E-AUDIT-BROKEN", 5));
-    assert!(ran.err.contains("act 3 is missing"), "{ran:?}");
+    assert!(ran.err.contains("audit entry 3 is missing"), "{ran:?}");
     has(&node, &all[..4], &all);
-    assert!(export().err.contains("acts 5 to 6 are missing"));
+    assert!(export().err.contains("audit entries 5 to 6 are missing"));
     let mut changed = all.clone();
     changed[3].principal = PrincipalId::new("olena").expect("a name");
     has(&node, &changed, &all);
-    assert!(export().err.contains("act 4 is not as it was written"));
+    assert!(export().err.contains("audit entry 4 was altered after it was written"));
 }
 
 #[test]
