@@ -61,7 +61,7 @@ fn run_command(
         Command::Agent(verb) => return verb.run(options, terminal),
         Command::Contact(verb) => return verb.run(options, terminal, out),
         Command::Apply(args) => return reconcile::apply(options, args, terminal),
-        Command::Diff(args) => return reconcile::diff(options, args),
+        Command::Diff(args) => return reconcile::diff(options, args, terminal),
     }
     .map(Answer::from)
 }

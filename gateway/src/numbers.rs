@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use acd::config::{self as centre, NumberSource};
 use acd::naming::{is_withheld, without_fillers};
-use language::numbers::{check_plan, complete_dialled, preload};
+use language::numbers::{check_plan, complete_dialled, is_country_code, preload};
 use serde::Deserialize;
 
 /// The minimum number of digits in a callback number. Shorter numbers are extensions, emergency
@@ -75,6 +75,20 @@ impl NumberPlan {
             check(&table, there)?;
         }
         Ok(())
+    }
+
+    /// Logs a warning for each table whose `country` is no country's calling code. Blocks until libphonenumber's data is loaded.
+    pub(crate) fn warn_of_unknown_countries(&self) {
+        let sites = self.sites.iter().map(|(site, plan)| (format!("numbers.sites.{site}"), plan));
+        for (table, plan) in [("numbers".to_owned(), self)].into_iter().chain(sites) {
+            if let Some(country) = plan.country.as_deref().filter(|code| !is_country_code(code)) {
+                tracing::warn!(
+                    table,
+                    country,
+                    "unknown country code; telephone numbers may be completed wrongly"
+                );
+            }
+        }
     }
 
     fn as_in_centre(&self) -> Option<centre::NumberPlan> {

@@ -38,6 +38,10 @@ pub async fn serve(
     stop: impl Future<Output = ()>,
 ) -> Result<(), GatewayError> {
     let Served { identity: identity_file, source, site, connector, http, references } = served;
+    let numbers = connector.as_ref().map(|connector| &connector.numbers);
+    if let Some(numbers) = numbers.or(http.as_ref().map(|http| &http.numbers)).cloned() {
+        tokio::task::spawn_blocking(move || numbers.warn_of_unknown_countries());
+    }
     let serves = async {
         let hangup =
             signal(SignalKind::hangup()).map_err(|error| GatewayError::Signal { error })?;

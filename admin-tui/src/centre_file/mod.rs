@@ -33,6 +33,8 @@ use acd::config::Object;
 use acd::limits;
 use acd::rejection::Rejection;
 use acd::time::LogTime;
+use language::numbers::is_country_code;
+use language::tr;
 use serde::{Deserialize, Serialize};
 
 pub use calendar::{CalendarEntry, InstantHours, OpenEntry, OpeningHours};
@@ -124,6 +126,24 @@ impl CentreFile {
             && breaks.is_empty()
             && dispositions.is_empty()
             && principals.is_empty()
+    }
+
+    /// Returns a warning for each setting that is valid but probably a mistake.
+    pub(crate) fn warnings(&self) -> Vec<String> {
+        let general = self.settings.iter().map(|it| ("settings".to_owned(), &it.numbers));
+        let sites = self.sites.iter().map(|it| (format!("site {}", it.id.0), &it.numbers));
+        let warnings = general.chain(sites).filter_map(|(entry, numbers)| {
+            let code = &numbers.as_ref()?.country;
+            (!is_country_code(code)).then(|| {
+                tr!(
+                    "warning: {entry}: no country has the calling code {code}, so telephone numbers \
+                     may be completed wrongly; check `numbers.country`",
+                    entry,
+                    code
+                )
+            })
+        });
+        warnings.collect()
     }
 
     /// Serialises the file. The result round-trips through [`CentreFile::parse`].

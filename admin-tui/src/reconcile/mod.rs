@@ -58,8 +58,12 @@ use crate::terminal::Terminal;
 /// Maximum file size in bytes, ample for the maximum number of agents.
 const FILE_BYTES_MAX: u64 = 64 << 20;
 
-pub(crate) fn diff(options: &Options, args: &DiffArgs) -> Result<Answer, Failure> {
-    let file = read_file(&args.file, args.prune)?;
+pub(crate) fn diff(
+    options: &Options,
+    args: &DiffArgs,
+    terminal: &mut dyn Terminal,
+) -> Result<Answer, Failure> {
+    let file = read_file(&args.file, args.prune, terminal)?;
     let conversation = ClusterConnection::open(options)?;
     let plan = ApplyPlan::make(&conversation, &args.file, &file, args.prune, true)?;
     let text = print(&plan.report, options.output)?;
@@ -83,7 +87,7 @@ pub(crate) fn apply(
     args: &ApplyArgs,
     terminal: &mut dyn Terminal,
 ) -> Result<Answer, Failure> {
-    let file = read_file(&args.file, args.prune)?;
+    let file = read_file(&args.file, args.prune, terminal)?;
     let conversation = ClusterConnection::open(options)?;
     let ApplyPlan { report, removal, rules, changes, waves } =
         ApplyPlan::make(&conversation, &args.file, &file, args.prune, !args.yes)?;
@@ -263,8 +267,8 @@ fn failure_of(changes: &[Change], outcomes: &[Outcome]) -> Option<Failure> {
 }
 
 /// Reads a file, rejecting an empty one as a likely mistake. With `prune`, a file with only
-/// settings counts as empty.
-fn read_file(path: &Path, prune: bool) -> Result<CentreFile, Failure> {
+/// settings counts as empty. Prints the file's warnings.
+fn read_file(path: &Path, prune: bool, terminal: &mut dyn Terminal) -> Result<CentreFile, Failure> {
     let read = match path == Path::new(STANDARD_INPUT) {
         true => proto::text_file::read_from(io::stdin().lock(), FILE_BYTES_MAX),
         false => proto::text_file::read(path, FILE_BYTES_MAX),
@@ -292,6 +296,9 @@ fn read_file(path: &Path, prune: bool) -> Result<CentreFile, Failure> {
             tr!("it names nothing: no site, queue, agent or anything else"),
             tr!("see whether it was written whole: a disk may have been full"),
         ));
+    }
+    for warning in file.warnings() {
+        terminal.say(&warning);
     }
     Ok(file)
 }

@@ -15,3 +15,4 @@ line-line-the-file-has-more-values-than-any-contact-centre = строка { $lin
 set-site-in-gateway-toml-to-one-of-sites-or-add-the-site-to-centre-toml = укажите в gateway.toml в качестве `site` одну из площадок: { $sites }, или добавьте площадку в centre.toml
 the-text-is-not-valid-UTF-8-or-UTF-16 = текст записан не в UTF-8 и не в UTF-16
 completed-telephone-numbers = дополненные телефонные номера
+warning-entry-no-country-has-the-calling-code-code-so-telephone-numbers-may-be-completed-wrongly-check-numbers-country = предупреждение: { $entry }: ни у одной страны нет телефонного кода { $code }, поэтому номера могут дополняться неверно; проверьте `numbers.country`

@@ -15,3 +15,4 @@ line-line-the-file-has-more-values-than-any-contact-centre = рядок { $line 
 set-site-in-gateway-toml-to-one-of-sites-or-add-the-site-to-centre-toml = вкажіть у gateway.toml як `site` один із майданчиків: { $sites }, або додайте майданчик до centre.toml
 the-text-is-not-valid-UTF-8-or-UTF-16 = текст записано не в UTF-8 і не в UTF-16
 completed-telephone-numbers = доповнені телефонні номери
+warning-entry-no-country-has-the-calling-code-code-so-telephone-numbers-may-be-completed-wrongly-check-numbers-country = попередження: { $entry }: жодна країна не має телефонного коду { $code }, тому номери можуть доповнюватися неправильно; перевірте `numbers.country`

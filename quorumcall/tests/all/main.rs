@@ -12,6 +12,7 @@ mod by_ssh;
 mod cities;
 mod cli;
 mod console;
+mod country_codes;
 mod credentials;
 mod demo;
 mod deploy;
