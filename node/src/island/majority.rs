@@ -36,11 +36,14 @@ struct QuorumProbes<I> {
     since: Option<I>,
     /// When this node was last caught up with the commit index.
     caught_up: Option<I>,
+    /// Whether probes are being sent. They are only while island mode is in use.
+    is_running: bool,
 }
 
 impl<RT: AsyncRuntime> Default for QuorumTracker<RT> {
     fn default() -> Self {
-        Self(Mutex::new(QuorumProbes { heard: None, since: None, caught_up: None }))
+        let probes = QuorumProbes { heard: None, since: None, caught_up: None, is_running: false };
+        Self(Mutex::new(probes))
     }
 }
 
@@ -50,12 +53,33 @@ impl<RT: AsyncRuntime> QuorumTracker<RT> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
+    /// Starts probing from Raft's last quorum confirmation. Without it, one failed probe would look like a long partition.
+    fn resume(&self, node: &Node<RT>) {
+        if self.is_running() {
+            return;
+        }
+        let freshness = node.freshness();
+        if let Some(age) = freshness.age {
+            self.record(RT::Instant::now() - age, freshness.lag <= NORMAL_LAG_MAX);
+        }
+        self.signs().is_running = true;
+    }
+
+    /// Returns whether probes are being sent, so that their results are current.
+    pub fn is_running(&self) -> bool {
+        self.signs().is_running
+    }
+
     /// Probes for a quorum and records the result.
     pub async fn ask(&self, node: &Node<RT>) {
         let asked = RT::Instant::now();
         let committed = RT::timeout(ANSWER_WITHIN, node.committed()).await;
         let Ok(Ok(committed)) = committed else { return };
-        let has_all = node.state().last_applied() + NORMAL_LAG_MAX >= committed;
+        self.record(asked, node.state().last_applied() + NORMAL_LAG_MAX >= committed);
+    }
+
+    /// Records that a quorum existed at `asked`, and whether this node had caught up with it.
+    fn record(&self, asked: RT::Instant, has_all: bool) {
         let mut signs = self.signs();
         let is_known =
             |heard: RT::Instant| asked.saturating_duration_since(heard) <= QUORUM_LOSS_TIMEOUT;
@@ -102,8 +126,11 @@ impl<RT: AsyncRuntime> Islands<RT> {
         loop {
             // Skip probing unless island mode is in use somewhere.
             if self.is_island_possible(node) {
+                self.shared.majority.resume(node);
                 self.shared.majority.ask(node).await;
                 self.look_around(node).await;
+            } else {
+                self.shared.majority.signs().is_running = false;
             }
             RT::sleep(PROBE_INTERVAL).await;
         }

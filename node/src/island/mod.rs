@@ -225,9 +225,8 @@ impl<RT: AsyncRuntime> Islands<RT> {
     /// Returns the time since the node last confirmed a quorum, or `None` if it has not done so
     /// since startup.
     pub fn heard(&self, node: &Node<RT>) -> Option<Duration> {
-        match self.is_island_possible(node) {
+        match self.shared.majority.is_running() {
             true => self.shared.majority.heard(),
-            // Quorum probes are not running in this case.
             false => node.freshness().age,
         }
     }
@@ -348,12 +347,13 @@ impl<RT: AsyncRuntime> Islands<RT> {
         });
         let neighbours =
             self.shared.neighbours.lock().unwrap_or_else(PoisonError::into_inner).clone();
+        let heard = self.heard(node);
         let view = node.state().view();
         let standing = Standing {
             centre: view.centre(),
             node: acd::ids::NodeId(node.number()),
             has_halted: node.state().halted().is_some(),
-            heard: self.shared.majority.heard(),
+            heard,
             behind: self.shared.majority.behind(),
             wall_ms: node.wall_ms(),
             asker: asker.as_str(),
