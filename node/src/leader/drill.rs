@@ -317,7 +317,7 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
             }
         }
         let since_ms = now.since(drill.failed_until()).0;
-        let (is_settled, islands) = {
+        let (is_settled, active, islands) = {
             let view = self.state.view();
             let site = view.centre().site(drill.site());
             let is_settled = site.is_none_or(|site| match site.state {
@@ -327,11 +327,13 @@ impl<RT: AsyncRuntime> LeaderTasks<RT> {
                 }
                 _ => false,
             });
-            (is_settled, view.centre().islands_of(drill))
+            // `drill` was copied before the recall, and the site may have returned since.
+            let active = view.centre().drill(drill.id).and_then(|current| current.facts.active);
+            (is_settled, active, view.centre().islands_of(drill))
         };
         // The site merges its island once it is back in service.
         let has_all = !islands.is_empty() && islands.iter().all(|island| island.whole);
-        let is_new = drill.facts.active.is_some_and(|at| now.since(at).0 < MERGE_TIMEOUT_MS);
+        let is_new = active.is_some_and(|at| now.since(at).0 < MERGE_TIMEOUT_MS);
         let gives_back = drill.island && is_new && !has_all;
         let have_said = drill.nodes.iter().all(|node| memory.said.contains_key(&node.0));
         let aftermath = drill.plan.duration.0.min(AFTERMATH_MAX_MS);
