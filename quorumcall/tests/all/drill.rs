@@ -21,7 +21,7 @@ use crate::cities::{CITIES, PATIENCE, found_in, text};
 
 const RUN: [&str; 3] = ["drill", "run", "site-loss"];
 /// Drill options. The duration is well beyond the delay before island mode.
-const HOW: [&str; 6] = ["--island", "--duration", "15s", "--reason", "twice a year", "--yes"];
+const HOW: [&str; 6] = ["--island", "--duration", "20s", "--reason", "twice a year", "--yes"];
 
 /// A drill aborts if another site is briefly unresponsive. The WAN profile tolerates the longest
 /// delays.
@@ -141,14 +141,15 @@ fn leader_site_drill_ends_after_terminal_is_killed() {
         .stdout(Stdio::null())
         .spawn()
         .expect("the program starts");
-    let serves = thread::spawn(move || {
-        Runtime::new().expect("threads").block_on(serve_alone(&connector, &near));
-    });
     let terminal = RefCell::new(terminal);
     let running = operator.until(&["cluster", "status"], |json| {
         let ended = terminal.borrow_mut().try_wait().expect("it can be asked");
         assert!(ended.is_none(), "it refused: {ended:?}");
         json["drill"].is_object()
+    });
+    // Not earlier: a stall of the cluster would allow an island that is no part of the drill.
+    let serves = thread::spawn(move || {
+        Runtime::new().expect("threads").block_on(serve_alone(&connector, &near));
     });
     let mut terminal = terminal.into_inner();
     assert_eq!(running["drill"]["site"], city);
@@ -168,14 +169,21 @@ fn leader_site_drill_ends_after_terminal_is_killed() {
     assert_eq!(drill["recovery"]["seen_by_this_terminal_ms"], Value::Null);
 
     serves.join().expect("both callers are served");
+    // The report also lists a merge that completes after the drill has ended.
+    let merged = operator.until(&["drill", "show", "1"], |json| {
+        json["drill"]["phase"] == "over"
+            && json["drill"]["island"]["given_back"][0]["whole"] == true
+    });
+    let drill = &merged["drill"];
     let alone = &drill["island"]["given_back"][0];
     assert_eq!((&alone["closed"], &alone["live"]), (&1.into(), &1.into()), "{drill}");
-    let report = operator.run(&["drill", "show", "1"]);
-    for words in [
+    let lines = [
         "- It served its own callers from ",
         "- It had 2 calls, answered or not; the merge ended ",
         "- Parted from their agent or front end for good: 0\n",
-    ] {
-        assert!(text(&report.stdout).contains(words), "{words}: {report:?}");
-    }
+    ];
+    // A different node may respond, and may be behind.
+    operator.until_answered(&["drill", "show", "1"], |report| {
+        lines.iter().all(|line| text(&report.stdout).contains(line))
+    });
 }
