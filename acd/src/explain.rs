@@ -204,7 +204,7 @@ impl Centre {
             (Presence::Ready, _) if agent.pending.is_some() => return Some(Rule::NotReady),
             (Presence::Ready, Some(session)) => session,
         };
-        let takes_offers = self.sites.get(session.site).takes_offers(self.version);
+        let takes_offers = self.session_takes_offers(session);
         (!takes_offers).then_some(Rule::SiteOutOfService)
     }
 

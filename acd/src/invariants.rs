@@ -95,9 +95,8 @@ impl Centre {
             if !tokens.is_sorted() {
                 return Err(format!("{}: work is not in the order it came", agent.id()));
             }
-            let takes = agent
-                .live_session()
-                .is_some_and(|session| self.sites.get(session.site).takes_offers(self.version));
+            let takes =
+                agent.live_session().is_some_and(|session| self.session_takes_offers(session));
             let open = if takes { agent.open_media() } else { crate::channel::Media::NONE };
             if self.matcher.standing_of(slot).media != open {
                 return Err(format!("{}: the matcher has another standing", agent.id()));
@@ -214,7 +213,7 @@ impl Centre {
             let agent = self.agents.get(slot);
             let (class, stands) = match agent.live_session() {
                 Some(session) => {
-                    let takes_offers = self.sites.get(session.site).takes_offers(self.version);
+                    let takes_offers = self.session_takes_offers(session);
                     let standing = standing(agent, takes_offers, self.supports_level(3));
                     (Some(self.supply_key(slot)), standing)
                 }

@@ -133,6 +133,13 @@ impl Site {
     /// own contacts.
     pub(crate) fn is_local_only(&self, level: u32) -> bool {
         matches!(self.state, SiteState::Returning { .. }) && level >= crate::rules::LEVEL_5
+            || self.can_be_relayed(level)
+    }
+
+    /// Returns whether, at feature level `level`, a node elsewhere may relay the site's sessions
+    /// and streams: the site is lost but not drained.
+    pub(crate) fn can_be_relayed(&self, level: u32) -> bool {
+        self.state == SiteState::Lost && self.drain.is_none() && level >= crate::rules::LEVEL_5
     }
 
     /// Returns whether, at feature level `level`, the site's agents can receive offers, at least of

@@ -101,6 +101,8 @@ struct Session {
     id: StreamId,
     endpoint: usize,
     opened_at: Instant,
+    /// Whether the node has been a relay since before the login.
+    is_relayed: bool,
     requests: mpsc::Sender<api::DesktopRequest>,
     events: Streaming<api::DesktopEvent>,
 }
@@ -119,6 +121,8 @@ struct OpeningSession {
     /// Whether this is a move prompted by placement advice, in which case a failure leaves the
     /// current session in place.
     is_advised: bool,
+    /// Whether the node was a relay when the login was sent.
+    is_relayed: bool,
     begun: BoxFuture<'static, Result<OpenedSession, String>>,
 }
 
@@ -226,6 +230,10 @@ impl Desktop {
         loop {
             if self.placement.apply(&mut self.endpoints) {
                 self.leave_stalled_nodes();
+                if let Some(session) = &mut self.session {
+                    session.is_relayed &=
+                        self.endpoints[session.endpoint].advice == NodeAdvice::Relay;
+                }
             }
             if let Some(news) = self.news.pop_front() {
                 return news;
@@ -291,17 +299,22 @@ impl Desktop {
         }
     }
 
-    /// Starts moving the session to a preferred node if its current node should be vacated. Returns
-    /// the retry time if it is too early to move.
+    /// Starts moving the session to a preferred node if its current node should be vacated, or
+    /// reopening it if that node has become a relay. Returns the retry time if it is too early.
     fn follow_placement_advice(&mut self, now: Instant) -> Option<Instant> {
         let session = self.session.as_ref()?;
         // The takeover would fence requests in flight.
         let is_idle = self.opening.is_none() && self.outbox.len() == 0;
-        if !is_idle || self.endpoints[session.endpoint].advice != NodeAdvice::Vacate {
+        let must_move = match self.endpoints[session.endpoint].advice {
+            NodeAdvice::Vacate => true,
+            NodeAdvice::Relay => !session.is_relayed,
+            NodeAdvice::Preferred | NodeAdvice::Neutral | NodeAdvice::Stalled => false,
+        };
+        if !is_idle || !must_move {
             return None;
         }
         let endpoints = self.endpoints.iter().enumerate();
-        let preferred = endpoints.filter(|(_, tried)| tried.advice == NodeAdvice::Preferred);
+        let preferred = endpoints.filter(|(_, tried)| tried.advice.is_preferred());
         let (endpoint, tried) = preferred.min_by_key(|(_, tried)| tried.not_before)?;
         let due = tried.not_before.max(session.opened_at + SESSION_MOVE_DELAY);
         if now < due {
@@ -351,12 +364,15 @@ impl Desktop {
             endpoint,
             since: Instant::now(),
             is_advised,
+            is_relayed: self.endpoints[endpoint].advice == NodeAdvice::Relay,
             begun: begun.boxed(),
         });
     }
 
     fn begun(&mut self, begun: Result<OpenedSession, String>) {
-        let Some(OpeningSession { endpoint, since, is_advised, .. }) = self.opening.take() else {
+        let Some(OpeningSession { endpoint, since, is_advised, is_relayed, .. }) =
+            self.opening.take()
+        else {
             return;
         };
         match begun {
@@ -364,7 +380,14 @@ impl Desktop {
                 endpoint::found(&mut self.endpoints);
                 self.sessions_had += 1;
                 let id = StreamId(self.sessions_had);
-                let session = Session { id, endpoint, opened_at: Instant::now(), requests, events };
+                let session = Session {
+                    id,
+                    endpoint,
+                    opened_at: Instant::now(),
+                    is_relayed,
+                    requests,
+                    events,
+                };
                 if let Some(before) = self.session.replace(session) {
                     self.outbox.lost(before.id, "another session took over");
                 }

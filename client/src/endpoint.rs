@@ -113,7 +113,7 @@ impl PlacementFeed {
         let Some(feed) = changed else { return false };
         let placement = feed.borrow_and_update();
         let advice = |tried: &EndpointState| placement.advice(&tried.node.address);
-        let applies = endpoints.iter().any(|tried| advice(tried) == NodeAdvice::Preferred);
+        let applies = endpoints.iter().any(|tried| advice(tried).is_preferred());
         for tried in endpoints {
             tried.advice = if applies { advice(tried) } else { NodeAdvice::Neutral };
         }
@@ -142,7 +142,7 @@ pub(super) fn next(endpoints: &[EndpointState], now: Instant) -> Option<usize> {
     let rested = (0..endpoints.len()).filter(|at| endpoints[*at].is_rested(now));
     rested.filter(|at| !endpoints[*at].is_stalled()).min_by_key(|at| {
         let tried = &endpoints[*at];
-        let is_fallback = tried.advice != NodeAdvice::Preferred;
+        let is_fallback = !tried.advice.is_preferred();
         (is_fallback, city_silent_at(&tried.node.site), tried.silent_at, *at)
     })
 }

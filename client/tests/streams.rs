@@ -547,6 +547,18 @@ async fn idle_session_leaves_stalled_node_and_returns_seamlessly() {
 }
 
 #[tokio::test]
+async fn session_is_reopened_when_its_node_becomes_a_relay() {
+    use NodeAdvice::{Relay, Stalled};
+    let nodes = [1, 2, 3].map(FakeNode::start);
+    let (advice, feed) = watch::channel(Placement::default());
+    let mut desktop = Desktop::new("anna", three_sites(&nodes), PATIENCE).with_placement(feed);
+    assert_eq!(desktop_news(&mut desktop, opened).await, 0);
+
+    advice.send_replace(placement(&nodes, [Relay, Stalled, Stalled]));
+    assert_eq!(opened(desktop_news(&mut desktop, Some).await), Some(0));
+}
+
+#[tokio::test]
 async fn idle_ingress_replaces_its_streams_to_stalled_nodes() {
     use NodeAdvice::{Preferred, Stalled};
     let nodes = [1, 2, 3].map(FakeNode::start);

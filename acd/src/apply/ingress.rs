@@ -223,7 +223,9 @@ impl Centre {
 
     fn attach(&mut self, principal: &PrincipalId, ingress: PrincipalId, node: NodeId) -> Outcome {
         self.check_stream(principal, &ingress)?;
-        self.find_host(node)?;
+        if !self.site_of_principal(&ingress).is_some_and(|site| self.relays_streams(node, site)) {
+            self.find_host(node)?;
+        }
         if !self.has_any_role(&ingress, Roles::of(&[Role::Ingress, Role::Gateway])) {
             return Err(unknown("ingress", ingress.as_str()));
         }

@@ -251,7 +251,7 @@ impl Centre {
             (site.silent, site.drain, site.calls_over, site.island_until) =
                 (false, None, None, None);
             site.cut_off.clear();
-            if was_local_only {
+            if was_local_only || site.is_local_only(self.version) {
                 self.reclassify_site(slot);
             }
         }

@@ -41,7 +41,7 @@ impl Centre {
     }
 
     /// Returns whether a contact can be bridged to a logged-in agent's phone. Agents at a returning
-    /// site are reachable only from that site.
+    /// or lost site are reachable only from that site.
     pub(crate) fn can_reach(&self, contact: &Contact, agent: &Agent) -> bool {
         let remote = agent.session.map(|session| session.site).filter(|site| *site != contact.site);
         if remote.is_some_and(|site| self.sites.get(site).is_local_only(self.version)) {

@@ -63,6 +63,7 @@ mod passwords;
 mod phones;
 mod promises;
 mod recovery;
+mod relay;
 mod returning;
 mod roster;
 mod scopes;

@@ -3,6 +3,8 @@
 //! A site is held in `returning` so that an unstable link does not carry other sites' contacts. Its own contacts do not need
 //! that link, so its agents are offered those. The restriction is part of the matcher's supply and demand classes, which
 //! are rebuilt when a site enters or leaves the state.
+//!
+//! The same applies to a lost site whose sessions another node [relays](super::relay).
 
 use alloc::vec::Vec;
 
@@ -37,7 +39,7 @@ impl Centre {
         }
     }
 
-    /// Applies local-only routing to the sites that are already returning when the feature level is raised.
+    /// Applies local-only routing to the sites that are already returning or lost when the feature level is raised.
     pub(crate) fn reclassify_returning_sites(&mut self) {
         let mut sites: Vec<_> = self.sites.slots().collect();
         sites.retain(|site| self.sites.get(*site).is_local_only(self.version));

@@ -125,7 +125,7 @@ impl Centre {
     pub(crate) fn stand(&mut self, slot: Slot<Agent>) -> bool {
         let agent = self.agents.get(slot);
         let Some(session) = agent.live_session() else { return false };
-        let takes_offers = self.sites.get(session.site).takes_offers(self.version);
+        let takes_offers = self.session_takes_offers(session);
         let standing = standing(agent, takes_offers, self.supports_level(3));
         self.matcher.stand(slot, standing)
     }

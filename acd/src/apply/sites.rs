@@ -216,7 +216,9 @@ impl Centre {
         let silent = site.silent && state == SiteState::Active;
         let state = if silent { SiteState::Suspect } else { state };
         self.set_site_state(slot, state);
-        if was_local_only != self.sites.get(slot).is_local_only(self.version) {
+        let is_local_only = self.sites.get(slot).is_local_only(self.version);
+        // When a lost site returns, the sessions at its own nodes start to take offers.
+        if was_local_only != is_local_only || is_local_only && before == SiteState::Lost {
             self.reclassify_site(slot);
         }
         if matches!(state, SiteState::Active | SiteState::Draining) {
@@ -355,6 +357,8 @@ impl Centre {
         self.sites.get_mut(slot).drain = None;
         if site_is_draining(self.sites.get(slot).state) {
             self.enter_site_state(slot, SiteState::Active);
+        } else if self.sites.get(slot).can_be_relayed(self.version) {
+            self.reclassify_site(slot);
         }
     }
 

@@ -184,8 +184,7 @@ impl Centre {
     pub(crate) fn is_free_for(&self, agent: Slot<crate::agent::Agent>, medium: Medium) -> bool {
         let agent = self.agents.get(agent);
         let session = agent.live_session();
-        session.is_some_and(|s| self.sites.get(s.site).takes_offers(self.version))
-            && agent.open_media().contains(medium)
+        session.is_some_and(|s| self.session_takes_offers(s)) && agent.open_media().contains(medium)
     }
 
     /// Returns the media for which a contact may wait for this agent: those that the agent, whether

@@ -22,7 +22,7 @@ use crate::table::{Find, Slot};
 pub(crate) struct SupplyKey {
     /// The site at which the agents work.
     pub(crate) site: Slot<Site>,
-    /// The site is returning, so the agents take only its own contacts.
+    /// The site is returning or lost, so the agents take only its own contacts.
     pub(crate) local_only: bool,
     /// Queues served, sorted by slot.
     pub(crate) queues: Vec<(Slot<Queue>, Grade)>,
@@ -140,7 +140,7 @@ pub(crate) const SKILL_SUM_MAX: u16 = 160;
 /// The reason why an agent is ineligible. The first applicable variant is reported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Ineligibility {
-    /// The agent is at a returning site, and the contact is at another site.
+    /// The agent is at a returning or lost site, and the contact is at another site.
     LocalOnly,
     /// The agent is at this site, whose phones are unreachable from the contact's site.
     Unreachable(Slot<Site>),

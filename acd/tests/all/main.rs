@@ -46,6 +46,7 @@ mod promises;
 mod real_calls;
 mod recovery;
 mod refusals;
+mod relay;
 mod repeats;
 mod reports;
 mod requests;

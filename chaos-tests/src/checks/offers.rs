@@ -132,7 +132,7 @@ fn offered(
         return refuse("the agent's session is not at that site");
     }
     let takes_offer = match ledger.sites.get(site) {
-        Some(SiteState::Returning { .. }) => contact.site == *site,
+        Some(SiteState::Returning { .. } | SiteState::Lost) => contact.site == *site,
         state => state == Some(&SiteState::Active),
     };
     if !takes_offer {

@@ -46,7 +46,7 @@ fn is_first(ledger: &Ledger, id: &ContactId, agent: &AgentId) -> Result<(), Stri
             && other.stage == Stage::Queued
             && other.place() < contact.place()
             && same_demand(config, contact, other)
-            && (contact.site == other.site || !is_at_returning_site(ledger, contact))
+            && (contact.site == other.site || !is_at_local_only_site(ledger, contact))
             && !other.excludes(agent, ledger.previous)
             && !is_shunned_by_somebody_free(ledger, other)
             && !ledger.wishes.contains_key(other_id)
@@ -60,10 +60,10 @@ fn is_first(ledger: &Ledger, id: &ContactId, agent: &AgentId) -> Result<(), Stri
     Ok(())
 }
 
-/// Returns whether the contact's site is returning. That site's agents take this contact, but not
+/// Returns whether the contact's site is returning or lost. That site's agents take this contact, but not
 /// those of other sites.
-fn is_at_returning_site(ledger: &Ledger, contact: &Contact) -> bool {
-    matches!(ledger.sites.get(&contact.site), Some(SiteState::Returning { .. }))
+fn is_at_local_only_site(ledger: &Ledger, contact: &Contact) -> bool {
+    matches!(ledger.sites.get(&contact.site), Some(SiteState::Returning { .. } | SiteState::Lost))
 }
 
 /// Returns whether an agent with spare capacity is in cool-down for this contact.

@@ -1,25 +1,33 @@
-//! Leader placement and the island decision during partial partitions, with real nodes on virtual time.
+//! Leader placement, relays and the island decision during partial partitions, with real nodes on virtual time.
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use acd::command::{Command, ConfigCommand, Put, SiteCommand, Submission};
-use acd::config::{SiteConfig, SiteOptions, WholeSite};
+use acd::channel::Channel;
+use acd::command::{
+    AgentCommand, Command, ConfigCommand, ContactCommand, Enqueue, Put, SiteCommand, Submission,
+    WorkCommand,
+};
+use acd::config::{
+    AgentConfig, Assignment, Grade, QueueConfig, SiteConfig, SiteOptions, WholeSite,
+};
 use acd::event::SiteState;
-use acd::ids::{PrincipalId, SiteId};
+use acd::ids::{AgentId, ContactId, NodeId, PrincipalId, QueueId, SiteId};
+use acd::reply::Reply;
 use acd::roles::{Role, Roles};
+use acd::site::NodeRole;
 use acd::text::Label;
 use acd::time::Millis;
 use chaos_tests::cluster::{ADMIN, Cluster};
 use chaos_tests::sim::{Host, Network, NodeRuntime, World, run};
 use chaos_tests::transport::SimTransport;
-use client::islands::{Decision, Looks, Side, decide};
+use client::islands::{Decision, Looks, NodeAdvice, PlacementTracker, Side, decide};
 use hyper::Uri;
 use node::config::Profile;
 use node::submit::Answer;
-use openraft_rt::AsyncRuntime;
-use proto::api::v1::GetIslandRequest;
+use openraft_rt::{AsyncRuntime, Instant as _};
 use proto::api::v1::islands_client::IslandsClient;
+use proto::api::v1::{BeginIslandRequest, GetIslandRequest};
 
 use crate::cluster::{begin, call, nobody};
 
@@ -34,6 +42,23 @@ async fn configure(world: &World, cluster: &Arc<Cluster>, command: impl Into<Com
     let submission = Submission::new(PrincipalId::new(ADMIN).unwrap(), command.into());
     let answer = call(world, cluster, 1, submission).await;
     assert!(matches!(answer, Answer::Committed { .. }), "{answer:?}");
+}
+
+async fn register_connector(world: &World, cluster: &Arc<Cluster>, site: &str) -> PrincipalId {
+    let connector = PrincipalId::new("pbx").unwrap();
+    let grant = ConfigCommand::PutPrincipal {
+        principal: connector.clone(),
+        roles: Roles::of(&[Role::Ingress, Role::Gateway]),
+        site: Some(SiteId::new(site).unwrap()),
+        expected: None,
+    };
+    configure(world, cluster, grant).await;
+    connector
+}
+
+async fn enable_island_mode(world: &World, cluster: &Arc<Cluster>, site: &str) {
+    let options = SiteOptions { island: Some(Millis::seconds(10)), ..SiteOptions::default() };
+    configure(world, cluster, Put::new(WholeSite { config: site_config(site), options })).await;
 }
 
 #[test]
@@ -79,17 +104,9 @@ fn heartbeats_of_a_leader_without_a_quorum_do_not_prevent_an_island() {
         let cluster = begin(cluster).await;
         let leader = cluster.leader().expect("a leader");
         let follower = leader % 5 + 1;
-        let config = site_config(SITES[follower as usize - 1]);
-        let (site, connector) = (config.id.clone(), PrincipalId::new("pbx").unwrap());
-        let options = SiteOptions { island: Some(Millis::seconds(10)), ..SiteOptions::default() };
-        configure(&world, &cluster, Put::new(WholeSite { config, options })).await;
-        let grant = ConfigCommand::PutPrincipal {
-            principal: connector.clone(),
-            roles: Roles::of(&[Role::Ingress, Role::Gateway]),
-            site: Some(site.clone()),
-            expected: None,
-        };
-        configure(&world, &cluster, grant).await;
+        let site = SITES[follower as usize - 1];
+        let connector = register_connector(&world, &cluster, site).await;
+        enable_island_mode(&world, &cluster, site).await;
         NodeRuntime::sleep(Duration::from_secs(2)).await;
 
         let minority = [leader, follower];
@@ -108,7 +125,166 @@ fn heartbeats_of_a_leader_without_a_quorum_do_not_prevent_an_island() {
             let response = islands.get_island(GetIslandRequest {}).await.expect("it is reachable");
             responses.push((node.to_string(), response.into_inner()));
         }
-        let seen = Looks::new(connector.as_str(), site.as_str(), true).take(0, responses, None);
+        let seen = Looks::new(connector.as_str(), site, true).take(0, responses, None);
         assert_eq!(decide(&seen, &Side::Cluster), Decision::Begin(follower.to_string()));
     });
+}
+
+#[test]
+fn one_failed_probe_after_enabling_island_mode_starts_no_island() {
+    const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
+    run(1, |world: World| async move {
+        let network = Network::new(&world);
+        let mut cluster = Cluster::found(&world, &network, &SITES, Profile::Wan, nobody());
+        cluster.keep_islands();
+        let cluster = begin(cluster).await;
+        let leader = cluster.leader().expect("a leader");
+        let site = SITES[leader as usize - 1];
+        let connector = register_connector(&world, &cluster, site).await;
+        enable_island_mode(&world, &cluster, site).await;
+
+        let followers = cluster.nodes().into_iter().filter(|node| *node != leader);
+        let followers: Vec<_> = followers.map(Host::Node).collect();
+        network.partition(&[&[Host::Node(leader)], &followers]);
+        let channel = SimTransport::new(&world, &network, &cluster).channel(&connector, leader);
+        let mut islands =
+            IslandsClient::with_origin(channel, Uri::from_static("https://quorumcall"));
+        let early = islands.begin(BeginIslandRequest::default()).await;
+        let rejection = early.expect_err("the quorum was confirmed a moment ago");
+        assert_eq!(rejection.code(), tonic::Code::FailedPrecondition, "{rejection}");
+
+        NodeRuntime::sleep(Duration::from_secs(4)).await;
+        islands.begin(BeginIslandRequest::default()).await.expect("the quorum is lost");
+    });
+}
+
+/// The reason why the only node that a site reaches cannot host its sessions.
+#[derive(Clone, Copy)]
+enum Relay {
+    Witness,
+    Drained,
+}
+
+#[test]
+fn site_is_served_through_a_witness() {
+    site_is_served_through(Relay::Witness);
+}
+
+#[test]
+fn site_is_served_through_a_drained_site() {
+    site_is_served_through(Relay::Drained);
+}
+
+/// Fails four links of five sites: one site reaches only the relay, and the relay does not reach a third site. No voter reaches
+/// all sites, so leadership stays where it is.
+fn site_is_served_through(kind: Relay) {
+    const SITES: [&str; 5] = ["kyiv", "lviv", "dnipro", "odesa", "kharkiv"];
+    run(1, move |world: World| async move {
+        let network = Network::new(&world);
+        let mut cluster = Cluster::found(&world, &network, &SITES, Profile::Metro, nobody());
+        cluster.keep_islands();
+        let cluster = begin(cluster).await;
+        let leader = cluster.leader().expect("a leader");
+        let [local, relay, far, other] = [0, 1, 2, 3].map(|step| (leader + step) % 5 + 1);
+        let site_of = |node: u64| SiteId::new(SITES[node as usize - 1]).unwrap();
+        let site = site_of(local);
+        let connector = register_connector(&world, &cluster, site.as_str()).await;
+        let (agent, queue) = staff_queue(&world, &cluster, &site).await;
+        let command = match kind {
+            Relay::Witness => SiteCommand::SetNodeRole {
+                node: NodeId(relay),
+                role: NodeRole::Witness,
+                fewer: false,
+                expected: None,
+            },
+            Relay::Drained => SiteCommand::Drain {
+                site: site_of(relay),
+                deadline: Millis::seconds(1),
+                expiry: Millis::minutes(10),
+                callback: false,
+                force: false,
+                expected: None,
+            },
+        };
+        configure(&world, &cluster, command).await;
+
+        network.partition(&[&[Host::Node(local)], &[leader, far, other].map(Host::Node)]);
+        network.partition(&[&[Host::Node(relay)], &[Host::Node(far)]]);
+        let failed_at = <NodeRuntime as AsyncRuntime>::Instant::now();
+        let submit = async |command: Command| match call(
+            &world,
+            &cluster,
+            relay,
+            Submission::new(connector.clone(), command),
+        )
+        .await
+        {
+            Answer::Committed { index, reply } => {
+                let node = cluster.node(relay).expect("it runs");
+                node.state().wait_applied(index).await.expect("it runs");
+                reply
+            }
+            answer => panic!("{answer:?}"),
+        };
+
+        // The gateway polls the two nodes that it reaches, and follows the placement.
+        let transport = SimTransport::new(&world, &network, &cluster);
+        let mut looks = Looks::new(connector.as_str(), site.as_str(), true);
+        let mut tracker = PlacementTracker::default();
+        let (contact, node) = (ContactId::new("caller").unwrap(), NodeId(relay));
+        loop {
+            assert!(failed_at.elapsed() < SERVED_WITHIN, "the relay is not advised");
+            NodeRuntime::sleep(Duration::from_secs(1)).await;
+            let mut responses = Vec::new();
+            for node in [local, relay] {
+                let origin = Uri::from_static("https://quorumcall");
+                let mut islands =
+                    IslandsClient::with_origin(transport.channel(&connector, node), origin);
+                let response = islands.get_island(GetIslandRequest {}).await.expect("a response");
+                responses.push((node.to_string(), response.into_inner()));
+            }
+            let now_ms = failed_at.elapsed().as_millis() as u64;
+            let placement = tracker.update(now_ms, &looks.take(now_ms, responses, None));
+            match placement.advice(&relay.to_string()) {
+                NodeAdvice::Preferred => {
+                    submit(ContactCommand::Attach { ingress: connector.clone(), node }.into())
+                        .await;
+                    let call = Enqueue::new(contact.clone(), queue.clone(), Channel::Voice);
+                    submit(ContactCommand::Enqueue(call).into()).await;
+                }
+                NodeAdvice::Relay => break,
+                _ => {}
+            }
+        }
+        let logged_in = submit(AgentCommand::LogIn { agent: agent.clone(), node }.into()).await;
+        let Reply::LoggedIn { epoch, .. } = logged_in else { panic!("{logged_in:?}") };
+        submit(AgentCommand::Ready { agent: agent.clone(), epoch }.into()).await;
+        let stage =
+            || cluster.read(relay, |centre| centre.contact(&contact).unwrap().stage).unwrap();
+        let token = stage().engagement().expect("the caller is offered").token;
+        submit(WorkCommand::Accept { contact: contact.clone(), token }.into()).await;
+        submit(ContactCommand::Bridged { contact: contact.clone(), token }.into()).await;
+        assert!(failed_at.elapsed() < SERVED_WITHIN);
+
+        // The failure detector leaves the relayed session alone.
+        NodeRuntime::sleep(SERVED_WITHIN).await;
+        assert_eq!(stage().word(), "connected");
+        let state = cluster.read(relay, |centre| {
+            let is_logged_in = centre.agent(&agent).unwrap().live_session().is_some();
+            (centre.site(&site).unwrap().state, is_logged_in)
+        });
+        assert_eq!((state, cluster.leader()), (Some((SiteState::Lost, true)), Some(leader)));
+    });
+}
+
+/// Creates a queue with one agent, who works at `site`.
+async fn staff_queue(world: &World, cluster: &Arc<Cluster>, site: &SiteId) -> (AgentId, QueueId) {
+    let (agent, queue) = (AgentId::new("anna").unwrap(), QueueId::new("support").unwrap());
+    let config = QueueConfig::new(queue.clone(), Label::new("Support").unwrap());
+    configure(world, cluster, ConfigCommand::PutQueue { config, expected: None }).await;
+    let queues = vec![Assignment { queue: queue.clone(), grade: Grade::new(1).unwrap() }];
+    let name = Label::new("Anna").unwrap();
+    let config = AgentConfig { queues, ..AgentConfig::new(agent.clone(), name, site.clone()) };
+    configure(world, cluster, ConfigCommand::PutAgent { config, expected: None }).await;
+    (agent, queue)
 }

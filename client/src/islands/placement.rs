@@ -2,6 +2,8 @@
 //!
 //! A node that is cut off from the leader keeps its streams open but delivers no offers. If the gateway still reaches a node
 //! with a quorum, no island starts, so the sessions must move to that node. They move back when their own site is active again.
+//!
+//! If only witnesses and sites that are out of service are left, one of those nodes relays the sessions and streams.
 
 use std::collections::BTreeMap;
 
@@ -16,6 +18,8 @@ const STALL_THRESHOLD_MS: u64 = 3_000;
 pub enum NodeAdvice {
     /// Open new sessions at this node first.
     Preferred,
+    /// Like `Preferred`, for a node that relays sessions. Sessions that it had before get no offers, so reopen them.
+    Relay,
     /// Keep open sessions and streams.
     #[default]
     Neutral,
@@ -23,6 +27,13 @@ pub enum NodeAdvice {
     Vacate,
     /// The node is unreachable or has no quorum: close its sessions and streams, and open none.
     Stalled,
+}
+
+impl NodeAdvice {
+    /// Returns whether new sessions should be opened at the node first.
+    pub fn is_preferred(self) -> bool {
+        matches!(self, Self::Preferred | Self::Relay)
+    }
 }
 
 /// Advice for each node, by endpoint. The default gives none.
@@ -71,17 +82,25 @@ impl PlacementTracker {
             .nodes
             .iter()
             .any(|node| is_local(node) && accepts_sessions(node) && !is_stalled(node));
-        let is_preferred = |node: &SeenNode| {
+        let is_working = |node: &SeenNode| node.silent_ms == 0 && has_quorum(node);
+        let is_host = |node: &SeenNode| {
             let is_suitable = if has_local_node { is_local(node) } else { is_site_active(node) };
-            is_suitable && node.silent_ms == 0 && has_quorum(node) && accepts_sessions(node)
+            is_suitable && is_working(node) && accepts_sessions(node)
+        };
+        let needs_relay = !has_local_node && !seen.nodes.iter().any(is_host);
+        let is_preferred = |node: &SeenNode| match needs_relay {
+            true => node.says.relays_streams && is_working(node),
+            false => is_host(node),
         };
         let Some(target) = seen.nodes.iter().find(|node| is_preferred(node)) else {
             return Placement::default();
         };
         let should_vacate = |node: &SeenNode| {
-            !is_local(node) && (!is_site_active(node) || has_local_node && is_site_active(target))
+            let can_host = is_site_active(node) && accepts_sessions(node);
+            !is_local(node) && (!can_host || has_local_node && is_site_active(target))
         };
         let advice = |node: &SeenNode| match node {
+            _ if is_preferred(node) && node.says.relays_sessions => NodeAdvice::Relay,
             _ if is_preferred(node) => NodeAdvice::Preferred,
             _ if is_stalled(node) => NodeAdvice::Stalled,
             _ if should_vacate(node) => NodeAdvice::Vacate,
@@ -107,7 +126,7 @@ fn is_site_active(node: &SeenNode) -> bool {
 mod tests {
     use proto::api::v1 as api;
 
-    use super::NodeAdvice::{Neutral, Preferred, Stalled, Vacate};
+    use super::NodeAdvice::{Neutral, Preferred, Relay, Stalled, Vacate};
     use super::*;
 
     const SITES: [&str; 3] = ["kyiv", "lviv", "dnipro"];
@@ -161,6 +180,19 @@ mod tests {
             change(&mut seen.nodes[2].says);
             assert_eq!(advice_after(60_000, &seen), [Neutral; 3]);
         }
+    }
+
+    #[test]
+    fn relay_is_used_only_without_a_node_at_an_active_site() {
+        let mut seen = partitioned();
+        let witness = &mut seen.nodes[2].says;
+        (witness.accepts_sessions, witness.relays_streams) = (Some(false), true);
+        assert_eq!(advice_after(2_999, &seen), [Neutral; 3]);
+        assert_eq!(advice_after(3_000, &seen), [Stalled, Stalled, Preferred]);
+        seen.nodes[2].says.relays_sessions = true;
+        assert_eq!(advice_after(3_000, &seen), [Stalled, Stalled, Relay]);
+        seen.nodes[1].silent_ms = 0;
+        assert_eq!(advice_after(3_000, &seen), [Stalled, Preferred, Vacate]);
     }
 
     #[test]

@@ -144,7 +144,11 @@ impl<RT: AsyncRuntime> IslandsApi for IslandsService<RT> {
         let member = centre.node(NodeId(node.number()));
         let accepts_sessions =
             member.is_some_and(|member| member.role != NodeRole::Witness && !member.leaving);
+        let (relay, callers_site) =
+            (NodeId(node.number()), centre.site_of_principal(&caller.principal));
         Ok(Response::new(api::GetIslandResponse {
+            relays_streams: callers_site.is_some_and(|site| centre.relays_streams(relay, site)),
+            relays_sessions: callers_site.is_some_and(|site| centre.relays_sessions(relay, site)),
             accepts_sessions: Some(accepts_sessions),
             site_active: Some(own.is_some_and(|site| site.state.takes_offers())),
             node: node.number(),

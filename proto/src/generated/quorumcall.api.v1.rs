@@ -10389,6 +10389,14 @@ pub struct GetIslandResponse {
     /// release does not report it.
     #[prost(bool, optional, tag = "10")]
     pub site_active: ::core::option::Option<bool>,
+    /// Whether the node accepts ingress streams from the caller's site as a relay: that site is lost, and this node is a witness or at
+    /// a site that is out of service. Since feature level 5.
+    #[prost(bool, tag = "11")]
+    pub relays_streams: bool,
+    /// Whether the node also relays agent sessions, which it does once a connector of the caller's site is attached. The agent of a
+    /// session that is opened here then counts as working at the caller's site, and is offered that site's contacts.
+    #[prost(bool, tag = "12")]
+    pub relays_sessions: bool,
 }
 /// A request to start an island.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

@@ -93,7 +93,16 @@ impl Model {
     fn log_in(&mut self, who: &PrincipalId, id: &AgentId, node: NodeId) -> Outcome {
         self.check_owner(who, id.as_str())?;
         self.find_agent(id)?;
-        let site = self.find_host(node)?.site.clone();
+        let own = self.principals.get(who).and_then(|known| known.site.clone());
+        let own = own.or(self.phone_of(id).map(|phone| phone.site));
+        let own = own.unwrap_or(self.agents[id].home_site().clone());
+        let has_connector = self.ingresses.iter().any(|(ingress, nodes)| {
+            !nodes.is_empty() && self.connectors_city(ingress).as_ref() == Some(&own)
+        });
+        let site = match has_connector && self.is_relay(node, &own) {
+            true => own,
+            false => self.find_host(node)?.site.clone(),
+        };
         let epoch = self.next_seq();
         self.account(id);
         let before = self.agents[id].clone();

@@ -117,13 +117,23 @@ impl Model {
     /// Returns whether a site's agents take only the site's own contacts.
     pub fn is_local_only(&self, site: &SiteId) -> bool {
         self.version >= 5 && matches!(self.sites[site].state, SiteState::Returning { .. })
+            || self.can_be_relayed(site)
+    }
+
+    pub fn can_be_relayed(&self, site: &SiteId) -> bool {
+        let site = self.sites.get(site);
+        self.version >= 5
+            && site.is_some_and(|it| it.state == SiteState::Lost && it.drain.is_none())
     }
 
     /// Returns the media for which an agent can take another offer now.
     pub fn free_media(&self, agent: &Agent) -> Media {
         let Some(site) = agent.works_at() else { return Media::NONE };
         let ready = agent.presence == super::things::Presence::Ready && agent.pending.is_none();
-        let serves_locally = self.is_local_only(site) && !self.sites[site].silent;
+        let node = agent.session.as_ref().and_then(|session| self.nodes.get(&session.node));
+        let is_behind =
+            self.sites[site].state == SiteState::Lost && node.is_none_or(|node| node.site == *site);
+        let serves_locally = self.is_local_only(site) && !self.sites[site].silent && !is_behind;
         if !ready || !(self.sites[site].state.takes_offers() || serves_locally) {
             return Media::NONE;
         }

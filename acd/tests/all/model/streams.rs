@@ -3,13 +3,15 @@
 use acd::channel::Channel;
 use acd::command::HeldContact;
 use acd::event::{ContactEvent, Event, OfferEnd};
-use acd::ids::{ContactId, NodeId, OfferToken, PrincipalId};
+use acd::ids::{ContactId, NodeId, OfferToken, PrincipalId, SiteId};
 use acd::limits;
 use acd::record::Outcome as Ending;
 use acd::rejection::Rejection;
 use acd::reply::{Reply, Verdict};
 use acd::roles::Role;
+use acd::site::NodeRole;
 
+use super::sites::is_out;
 use super::things::Stage;
 use super::{Model, Outcome, unknown};
 
@@ -21,9 +23,19 @@ impl Model {
         self.check_owner(who, ingress.as_str())
     }
 
+    /// Returns whether `node` is a relay for the lost site `site`.
+    pub fn is_relay(&self, node: NodeId, site: &SiteId) -> bool {
+        let Some(node) = self.nodes.get(&node) else { return false };
+        let is_idle = node.role == NodeRole::Witness || is_out(self.sites[&node.site].state);
+        is_idle && !node.leaving && node.site != *site && self.can_be_relayed(site)
+    }
+
     pub fn attach(&mut self, who: &PrincipalId, ingress: PrincipalId, node: NodeId) -> Outcome {
         self.may_speak_for(who, &ingress)?;
-        self.find_host(node)?;
+        let own = self.principals.get(&ingress).and_then(|known| known.site.as_ref());
+        if !own.is_some_and(|own| self.is_relay(node, own)) {
+            self.find_host(node)?;
+        }
         let held = self.roles_of(&ingress);
         if !held.contains(Role::Ingress) && !held.contains(Role::Gateway) {
             return Err(unknown("ingress", ingress.as_str()));

@@ -52,6 +52,9 @@ impl World {
             given_back: given_back.collect(),
             accepts_sessions: Some(true),
             site_active: Some(self.is_in_service(node)),
+            // Relays are simulated with real nodes, in the `partial_partition` tests.
+            relays_streams: false,
+            relays_sessions: false,
         }
     }
 

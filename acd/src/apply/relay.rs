@@ -1,0 +1,59 @@
+//! Relayed sessions and streams (feature level 5).
+//!
+//! In a partial partition, a lost site may reach the quorum only through a witness or through a site that is out of service.
+//! Such a node then relays for the lost site. A relayed session belongs to the lost site rather than the node's, so its agent is
+//! offered only the lost site's contacts and does not hold up a drain of the node's site.
+
+use crate::agent::{Agent, Session};
+use crate::centre::Centre;
+use crate::event::SiteState;
+use crate::ids::{NodeId, PrincipalId, SiteId};
+use crate::site::{NodeRole, Site};
+use crate::table::Slot;
+
+impl Centre {
+    /// Returns whether `node` relays ingress streams for `site`: the site is lost but not drained, and the node is a witness or
+    /// at another site that is out of service.
+    pub fn relays_streams(&self, node: NodeId, site: &SiteId) -> bool {
+        let Some(relay) = self.nodes.get(&node).filter(|relay| !relay.leaving) else {
+            return false;
+        };
+        let host = self.sites.get(relay.site);
+        (relay.role == NodeRole::Witness || host.state.is_out())
+            && host.id() != site
+            && self.site(site).is_some_and(|site| site.can_be_relayed(self.version))
+    }
+
+    /// Returns whether `node` relays agent sessions for `site`. This also requires an attached connector, which shows that the
+    /// site is partitioned rather than down. The agents of a site that is down work elsewhere.
+    pub fn relays_sessions(&self, node: NodeId, site: &SiteId) -> bool {
+        let mut attached = self.ingresses.iter().filter(|(_, nodes)| !nodes.is_empty());
+        self.relays_streams(node, site) && attached.any(|(id, _)| self.is_connector_of(id, site))
+    }
+
+    /// Returns the site for which `node` relays a login, if any. An agent works at the site of the principal that logs the agent
+    /// in, or else at the phone's site, or else at the home site.
+    pub(super) fn relayed_site(
+        &self,
+        principal: &PrincipalId,
+        agent: &Agent,
+        node: NodeId,
+    ) -> Option<Slot<Site>> {
+        let site = self.site_of_principal(principal);
+        let site = site.or(agent.rings().map(|phone| &phone.site)).unwrap_or(agent.home_site());
+        self.sites.find(site.as_str()).filter(|_| self.relays_sessions(node, site))
+    }
+
+    /// Returns whether a session can receive offers. At a lost site only a relayed one can, since the site's own nodes are behind.
+    pub(crate) fn session_takes_offers(&self, session: Session) -> bool {
+        let site = self.sites.get(session.site);
+        let is_relayed =
+            || self.nodes.get(&session.node).is_some_and(|node| node.site != session.site);
+        site.takes_offers(self.version) && (site.state != SiteState::Lost || is_relayed())
+    }
+
+    /// Returns the site at which a principal is registered.
+    pub fn site_of_principal(&self, id: &PrincipalId) -> Option<&SiteId> {
+        self.principal(id)?.site.as_ref()
+    }
+}
