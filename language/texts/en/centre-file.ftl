@@ -118,3 +118,4 @@ import-write-failed-remedy = choose a file in a writable directory
 queue-card-requires-url = card requires card_url
 queue-lookup-requires-url = lookup_within and lookup_addresses require lookup_url
 response-unknown-object = contains an object type unknown to this client
+centre-unknown-country-code = warning: { $entry }: no country has the calling code { $code }, so telephone numbers may be completed wrongly; check `numbers.country`

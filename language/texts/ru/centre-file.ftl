@@ -121,3 +121,4 @@ import-write-failed-remedy = укажите файл в каталоге, дос
 queue-card-requires-url = для card нужно card_url
 queue-lookup-requires-url = для lookup_within и lookup_addresses нужно lookup_url
 response-unknown-object = содержит объект неизвестного этому клиенту типа
+centre-unknown-country-code = предупреждение: { $entry }: ни у одной страны нет телефонного кода { $code }, поэтому номера могут дополняться неверно; проверьте `numbers.country`

@@ -121,3 +121,4 @@ import-write-failed-remedy = вкажіть файл у каталозі, дос
 queue-card-requires-url = для card потрібне card_url
 queue-lookup-requires-url = для lookup_within і lookup_addresses потрібне lookup_url
 response-unknown-object = містить об’єкт невідомого цьому клієнту типу
+centre-unknown-country-code = попередження: { $entry }: жодна країна не має телефонного коду { $code }, тому номери можуть доповнюватися неправильно; перевірте `numbers.country`

@@ -348,7 +348,7 @@ impl Printable for Story {
             None => line("  ", &self.next.text),
         }
         if !self.excluded.is_empty() {
-            let all = self.excluded.iter().map(|rule| u64::from(rule.agents)).sum();
+            let all: u64 = self.excluded.iter().map(|rule| u64::from(rule.agents)).sum();
             let agents = tr!("island-agent-count", count = all);
             line("", "");
             line("", &tr!("contact-explain-exclusions", agents));
