@@ -146,7 +146,10 @@ mod tests {
     #[test]
     fn alarm_explanation_includes_remedy() {
         let told = told("site-returning-by-hand:lviv");
-        assert!(told.starts_with("site-returning-by-hand:lviv\n\nIts nodes are back"), "{told}");
+        assert!(
+            told.starts_with("site-returning-by-hand:lviv\n\nThe site's nodes are back"),
+            "{told}"
+        );
         assert!(told.ends_with("  quorumcall site return lviv\n"), "{told}");
         // An alarm kind without an object, as accepted by `:explain`.
         assert!(super::told("site-lost").contains("quorumcall site show SITE"));
@@ -161,7 +164,7 @@ mod tests {
             let error = parse_code(wrong).expect_err("unknown");
             assert!(error.contains(near), "{wrong}: {error}");
         }
-        assert!(parse_code("zzz").expect_err("unknown").contains("lists all"));
+        assert!(parse_code("zzz").expect_err("unknown").contains("to list all codes"));
     }
 
     #[test]

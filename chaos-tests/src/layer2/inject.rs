@@ -24,11 +24,16 @@ const LOOK_EVERY: Duration = Duration::from_millis(50);
 const HOUR_MS: i64 = 3_600_000;
 
 /// Log message of a node whose clock is wrong.
-const WRONG_CLOCK: &str = "the clock of this node is wrong";
+const WRONG_CLOCK: &str = "clock skew detected";
 const FULL_DISK: &str = "E-NODE-ENDED";
 /// Log message of a node that was paused.
-const STOOD_STILL: &str = "this node stood still";
-const SILENT_CITY: &str = "no node of this site answers";
+const STOOD_STILL: &str = "node stalled";
+/// Log messages of a leader that cannot reach a site.
+const SILENT_CITY: [&str; 3] = [
+    "all nodes at the site are unreachable",
+    "cannot reach any node at the site",
+    "all its nodes are unreachable",
+];
 /// Text that no node may log, since injected faults are not bugs.
 const A_BUG: &str = "this is a bug";
 
@@ -231,7 +236,9 @@ impl Injector {
         cut: impl FnOnce(&Net),
     ) -> Result<(), Trouble> {
         let site = format!("\"site\":\"{}\"", CITIES[city]);
-        let silent = |line: &&str| line.contains(SILENT_CITY) && line.contains(&site);
+        let silent = |line: &&str| {
+            SILENT_CITY.iter().any(|text| line.contains(text)) && line.contains(&site)
+        };
         let said = || -> usize {
             nodes().map(|node| self.cluster.said(node).lines().filter(silent).count()).sum()
         };

@@ -199,7 +199,7 @@ impl Scene {
         for node in nodes() {
             cluster.start(node)?;
         }
-        cluster.all_say("the cluster is founded", FOUND_WITHIN).await?;
+        cluster.all_say("cluster bootstrap complete", FOUND_WITHIN).await?;
         let transport = Arc::new(ProcessTransport::new(&cluster)?);
         Ok(Self { cluster, net, transport })
     }

@@ -123,7 +123,7 @@ impl Cluster {
             self.start(node);
         }
         for node in self.nodes() {
-            self.wait_for(node, "the cluster is founded");
+            self.wait_for(node, "cluster bootstrap complete");
         }
     }
 
@@ -195,7 +195,7 @@ impl Cluster {
         let leads = |node| {
             let log = self.log(node);
             let says =
-                |line: &&str| line.contains("\"this node leads\"") && line.contains("\"leader\"");
+                |line: &&str| line.contains("\"became leader\"") && line.contains("\"leader\"");
             let line: Value = serde_json::from_str(log.lines().rfind(says)?).ok()?;
             Some((line["fields"]["term"].as_u64()?, node))
         };

@@ -132,19 +132,18 @@ async fn damaged_data_is_rejected_or_repaired() {
     let mut bytes = fs::read(&chunk).expect("a chunk");
     bytes.extend([0, 0, 0, 1]);
     fs::write(&chunk, bytes).expect("a chunk");
-    node.must_run("clearing away a log record that was never complete").await;
+    node.must_run("discarding incomplete log record").await;
     for per_mille in [100, 500, 990, 1_000] {
         let chunk = files(&node.fresh().join("log"), ".wal").pop().expect("a chunk");
         flip(&chunk, per_mille);
-        let words =
-            ["E-LOG-DAMAGED", name(&chunk), "join the cluster anew with an empty data folder"];
+        let words = ["E-LOG-DAMAGED", name(&chunk), "rejoin the cluster with an empty directory"];
         node.must_refuse(1, &words);
     }
     let chunk = files(&node.fresh().join("log"), ".wal").pop().expect("a chunk");
     let length = fs::metadata(&chunk).expect("a chunk").len();
     let shorter = fs::OpenOptions::new().write(true).open(&chunk).expect("a chunk");
     shorter.set_len(length - 100).expect("it can be cut");
-    node.must_refuse(1, &["E-LOG-DAMAGED", "what came after is gone"]);
+    node.must_refuse(1, &["E-LOG-DAMAGED", "its tail is missing"]);
     fs::remove_dir_all(node.fresh().join("log")).expect("a log");
     node.must_refuse(1, &["E-LOG-DAMAGED"]);
     fs::write(node.fresh().join("log/copy of r-1.wal"), b"").expect("a file");
@@ -154,7 +153,7 @@ async fn damaged_data_is_rejected_or_repaired() {
     for per_mille in [1, 500, 1_000] {
         let snapshot = files(&node.fresh().join("snapshots"), ".snap").pop().expect("a snapshot");
         flip(&snapshot, per_mille);
-        node.must_refuse(1, &["E-SNAPSHOT-DAMAGED", name(&snapshot), "join the cluster anew"]);
+        node.must_refuse(1, &["E-SNAPSHOT-DAMAGED", name(&snapshot), "rejoin the cluster"]);
     }
 
     // Records: the node runs without them.
@@ -164,7 +163,7 @@ async fn damaged_data_is_rejected_or_repaired() {
         // Without its index, the node reads every segment.
         fs::remove_dir_all(node.cluster.data(1).join(SORTED_INDEX_DIR)).expect("an index");
         let words = format!(
-            "{} is damaged",
+            "{} is corrupt",
             segment.strip_prefix(node.cluster.data(1)).expect("in it").display()
         );
         node.must_run(&words).await;
@@ -191,9 +190,9 @@ fn a_wrong_folder_is_refused_with_what_to_do(node: &Node) {
     for file in ["node.identity", "founding.toml"] {
         fs::copy(other.data(1).join(file), data.join(file)).expect("a copy");
     }
-    node.must_refuse(2, &["E-FOUNDED-BEFORE", "move founding.toml away"]);
+    node.must_refuse(2, &["E-FOUNDED-BEFORE", "move founding.toml elsewhere"]);
     fs::remove_file(data.join("founding.done.toml")).expect("a file");
-    node.must_refuse(1, &["E-MARKER-OF-ANOTHER", "mount the disk of this node"]);
+    node.must_refuse(1, &["E-MARKER-OF-ANOTHER", "mount this node's disk"]);
 
     // A wiped disk with every file from `found` restored except `founding.toml`.
     let data = node.fresh();
@@ -203,7 +202,7 @@ fn a_wrong_folder_is_refused_with_what_to_do(node: &Node) {
     for file in ["marker", "log-mark"] {
         fs::remove_file(data.join(file)).expect("a file");
     }
-    node.must_refuse(1, &["E-NO-MARKER", "join the cluster anew"]);
+    node.must_refuse(1, &["E-NO-MARKER", "rejoin the cluster"]);
     // Only the marker is missing, and `founding.toml` has been restored.
     let data = node.fresh();
     fs::remove_file(data.join("marker")).expect("a marker");
@@ -211,7 +210,7 @@ fn a_wrong_folder_is_refused_with_what_to_do(node: &Node) {
     node.must_refuse(1, &["E-NO-MARKER"]);
     let data = node.fresh();
     flip(&data.join("marker"), 500);
-    node.must_refuse(1, &["E-MARKER-DAMAGED", "do not trust this disk"]);
+    node.must_refuse(1, &["E-MARKER-DAMAGED", "stop using this disk"]);
 
     // A key that is readable by other users.
     let identity = node.fresh().join("node.identity");

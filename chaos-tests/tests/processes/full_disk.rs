@@ -35,7 +35,7 @@ async fn full_disk_stops_node_without_losing_acknowledged_writes() {
         cluster.start(node);
     }
     for node in cluster.nodes() {
-        cluster.wait_for(node, "the cluster is founded");
+        cluster.wait_for(node, "cluster bootstrap complete");
     }
     let clients = Arc::new(Clients::of(&cluster));
     load::configure(&clients).await;
@@ -43,7 +43,7 @@ async fn full_disk_stops_node_without_losing_acknowledged_writes() {
     let status = cluster.wait(1);
     let said = cluster.log(1);
     assert_eq!(status.code(), Some(1), "{said}");
-    for words in ["E-NODE-ENDED", "File too large", "make room"] {
+    for words in ["E-NODE-ENDED", "File too large", "free space"] {
         assert!(said.contains(words), "`{words}` is not in: {said}");
     }
 

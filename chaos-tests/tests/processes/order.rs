@@ -89,7 +89,7 @@ async fn reply_is_sent_only_after_log_sync() {
     if !may_trace {
         return skip(format_args!("strace cannot trace here: {}", cluster.log(1)));
     }
-    cluster.wait_for(1, "the cluster is founded");
+    cluster.wait_for(1, "cluster bootstrap complete");
     let clients = Clients::of(&cluster);
     let operator = PrincipalId::new(ADMIN).expect("a proper name");
     let mut conversation = clients.talk(1, &operator).await;

@@ -90,7 +90,7 @@ fn global_options_are_rejected_before_daemon_subcommands() {
         for option in ["--timeout 3s", "-o json", "--identity me"] {
             let (code, _, err) = run_line(&format!("{option} node {verb}"));
             assert_eq!(code, ExitCode::from(2), "{option} node {verb}: {err}");
-            assert!(err.contains("asks no cluster"), "{option} node {verb}: {err}");
+            assert!(err.contains("does not connect to a cluster"), "{option} node {verb}: {err}");
         }
     }
 }
@@ -108,10 +108,10 @@ fn help_offers_markdown_only_where_supported() {
 #[test]
 fn lab_commands_reject_markdown_and_watch() {
     for (line, words) in [
-        ("bench -o markdown", "answer in Markdown"),
-        ("demo --output markdown", "answer in Markdown"),
-        ("bench --watch", "asks none"),
-        ("replay f --local --watch", "asks none"),
+        ("bench -o markdown", "support Markdown output"),
+        ("demo --output markdown", "support Markdown output"),
+        ("bench --watch", "only with commands that query a cluster"),
+        ("replay f --local --watch", "only with commands that query a cluster"),
         ("replay f --identity me --watch", "--dry-run"),
         ("bench --identity me --watch", "--dry-run"),
     ] {

@@ -93,7 +93,7 @@ fn key_logs_in_as_owner_without_shell() {
         let options = [&shared[..], &in_ukrainian].concat();
         let listed = sshd.ssh_with("olena", &options, &["site", "list"]);
         assert_eq!(listed.status.code(), Some(0), "{}", text(&listed.stderr));
-        assert!(text(&listed.stdout).contains("МІСТО"), "{}", text(&listed.stdout));
+        assert!(text(&listed.stdout).contains("МАЙДАНЧИК"), "{}", text(&listed.stdout));
     }
     sshd.ssh_with("olena", &[&shared[..], &["-O", "exit"]].concat(), &[]);
 
@@ -117,10 +117,11 @@ fn key_logs_in_as_owner_without_shell() {
     let console = sshd.console("olena");
     console.until(&["Three cities", "kyiv"]);
     world.kill("kyiv");
-    console.until(&["NO NODE ANSWERS", "log in at another machine"]);
+    console.until(&["NO RESPONSE for", "log in on another machine"]);
     world.start(&["run"], "kyiv");
     world.until("it leads again", |status| status["leader"] == 1);
-    console.until_so("an answer", |text| !text.contains("NO NODE") && !text.contains("NO QUORUM"));
+    console
+        .until_so("an answer", |text| !text.contains("NO RESPONSE") && !text.contains("NO QUORUM"));
     let open = json(&world.must(&["identity", "list", "-o", "json"]));
     let open = &open["identities"][0]["sessions"];
     assert_eq!(open.as_array().map(Vec::len), Some(1), "commands have signed out: {open}");

@@ -56,7 +56,7 @@ fn replay_result_counts_every_line() {
     assert_eq!(result["real"]["service_level_negative"], 0.5);
     assert_eq!(result["first_skipped"]["wrong-column-count"], 4);
     let table = replay(&log, &["--local"]);
-    assert!(text(&table.stdout).contains("wrong-column-count         1, first line 4\n"));
+    assert!(text(&table.stdout).contains("wrong-column-count  :       1, first on line 4\n"));
 }
 
 #[test]
@@ -102,7 +102,7 @@ fn replay_is_deterministic() {
 
     let asked = replayed["longest_waits"][0]["contact"].as_str().expect("an id");
     let output = replay(&path, &["--local", "--explain", asked]);
-    assert!(text(&output.stdout).contains("this agent because"), "{}", text(&output.stdout));
+    assert!(text(&output.stdout).contains("routing reason"), "{}", text(&output.stdout));
 }
 
 #[test]
@@ -231,7 +231,7 @@ fn context_selects_cluster_by_name() {
     told(&run(&ask, Some(("QUORUMCALL_CONTEXT", "nowhere"))), "E-NOT-FOUND");
     let used = run(&["context", "use", "there"], Some(("QUORUMCALL_IDENTITY", "other")));
     let stdout = text(&used.stdout);
-    assert!(stdout.contains("as long as QUORUMCALL_IDENTITY is set"), "{stdout}");
+    assert!(stdout.contains("QUORUMCALL_IDENTITY takes precedence"), "{stdout}");
     told(&run(&ask, None), "E-UNAVAILABLE");
     let list = run(&["context", "list"], None);
     assert!(text(&list.stdout).contains("*       there"), "{}", text(&list.stdout));
@@ -267,7 +267,7 @@ fn piped_output_defaults_to_english() {
 fn usage_errors_honour_lang_option() {
     for (line, begins) in [
         ("queue lits --lang uk", "помилка: невідома команда «lits»\n"),
-        ("queue list -o markdown --lang=ru", "ошибка: в Markdown "),
+        ("queue list -o markdown --lang=ru", "ошибка: вывод в Markdown "),
         ("--lang uk node run --data here", "помилка: `node run` "),
         ("node check --lang uk", "помилка: бракує обов’язкових аргументів:\n  --data <DIR>\n"),
         ("queue lits --lang uk -o json", "error: unrecognized subcommand 'lits'\n"),
@@ -300,8 +300,8 @@ fn daemon_output_is_localised_under_both_binary_names() {
         assert!(text(&init.stdout).starts_with("кластер Test ("), "{init:?}");
         // The node has never run: it has no data.
         for (more, begins, finds) in [
-            (" --lang uk", "тека  ", "\nмітка: немає marker: "),
-            ("", "folder      ", "\nmarker: there is no marker: "),
+            (" --lang uk", "каталог  ", "\nмітка: немає marker: "),
+            ("", "directory   ", "\nmarker: marker is missing: "),
             (" --lang uk -o json", "{", "\"part\": \"marker\""),
         ] {
             let checked = run(&format!("check --data {data}{more}"));
@@ -312,7 +312,7 @@ fn daemon_output_is_localised_under_both_binary_names() {
         let issue = "issue --authority none --principal anna --out anna.identity";
         for (more, begins) in [
             (" --lang=uk", "помилка E-IDENTITY-FILE: не вдалося прочитати none\n  чому: "),
-            ("", "error E-IDENTITY-FILE: none cannot be read\n  why: "),
+            ("", "error E-IDENTITY-FILE: cannot read none\n  why: "),
         ] {
             let refused = run(&format!("{issue}{more}"));
             assert_eq!(refused.status.code(), Some(3), "{refused:?}");
@@ -347,8 +347,8 @@ fn watch_reports_errors_and_exits_on_ctrl_c() {
 fn watch_requires_read_only_command() {
     for (args, part) in [
         (&["site", "drain", "lviv", "--watch"][..], "--dry-run"),
-        (&["context", "list", "--watch"], "asks none"),
-        (&["queue", "list", "--watch=1ms"], "250ms to 1h"),
+        (&["context", "list", "--watch"], "only with commands that query a cluster"),
+        (&["queue", "list", "--watch=1ms"], "between 250ms and 1h"),
     ] {
         let output = quorumcall().args(args).output().expect("the program starts");
         assert_eq!(output.status.code(), Some(2), "{args:?}");

@@ -108,7 +108,7 @@ fn site_failover_neither_loses_nor_duplicates_offers() {
     let mut stderr = BufReader::new(demo.stderr.take().expect("a pipe"));
     // Send Ctrl-C once failover and return are complete, rather than waiting out the duration.
     let mut said = String::new();
-    while !["routed again after", "is in service"].iter().all(|words| said.contains(words)) {
+    while !["routing resumed after", "is in service"].iter().all(|words| said.contains(words)) {
         let read = stderr.read_line(&mut said).expect("UTF-8");
         assert!(read > 0, "it ended by itself: {said}");
     }
@@ -211,8 +211,8 @@ fn beside_a_build_the_story_is_told_as_well() {
     let output = beside_a_build(|| demo(&strikes));
     let told = text(&output.stdout);
     assert_eq!(output.status.code(), Some(0), "{told}{}", text(&output.stderr));
-    assert!(told.contains("waited: all kept their places."), "{told}");
-    assert!(told.contains("go on. 0 lost."), "{told}");
+    assert!(told.contains("waiting: all positions kept."), "{told}");
+    assert!(told.contains("continue. 0 lost."), "{told}");
 }
 
 /// Parses the number immediately before `words`.
@@ -289,7 +289,7 @@ fn interactive_demo_covers_call_site_loss_and_partition() {
     let words = [&["demo"][..], &FEW, &["--data"]].concat();
     let words: Vec<_> = words.into_iter().map(Path::new).chain([&*folder]).collect();
     let mut pane = Pane::run(&words);
-    let hints = ["New here?", "K: lose a city", "Wallboard: http://"];
+    let hints = ["New here?", "K: kill a site", "Wallboard: http://"];
     let screen = pane.until(&hints);
     pane.until(&["read-only", "service level"]);
     pane.until_so("a line of customers", |text| {
@@ -303,12 +303,12 @@ fn interactive_demo_covers_call_site_loss_and_partition() {
     // An HTTP client does the same, or continues that call.
     take_a_call(address);
     pane.press("2");
-    pane.until(&["kyiv", "lviv", "dnipro", "leads"]);
+    pane.until(&["kyiv", "lviv", "dnipro", "leader"]);
 
     pane.press("K");
-    let told = pane.until(&["loss of ", "waited: all kept their places.", "go on. 0 lost."]);
-    let waited = number_before(&told, " waited: all").expect("a number");
-    let talked = number_before(&told, " conversations go on").expect("a number");
+    let told = pane.until(&["loss of ", "waiting: all positions kept.", "continue. 0 lost."]);
+    let waited = number_before(&told, " waiting: all").expect("a number");
+    let talked = number_before(&told, " conversations continue").expect("a number");
     let identity = folder.join("cluster/operator.identity");
     let begun = Instant::now();
     loop {
@@ -323,7 +323,7 @@ fn interactive_demo_covers_call_site_loss_and_partition() {
 
     // The site returns automatically. Until then, no other site can be partitioned.
     let begun = Instant::now();
-    while !pane.text().contains(" serves its own callers, after ") {
+    while !pane.text().contains(" entered island mode after ") {
         assert!(begun.elapsed() < PATIENCE, "{}", pane.text());
         pane.press("C");
         test_support::back_off(begun);
@@ -338,8 +338,8 @@ fn interactive_demo_covers_call_site_loss_and_partition() {
     pane.press("\u{3}");
     let logs = format!("{}; the logs are node-1.log", folder.display());
     let told = pane.until(&["all nodes have the same state: ", &logs]);
-    assert!(number_before(&told, " ms, and gave back ") > Some(0), "{told}");
-    assert!(number_before(&told, " calls that were over") > Some(0), "{told}");
+    assert!(number_before(&told, " ms, and later merged ") > Some(0), "{told}");
+    assert!(number_before(&told, " finished and ") > Some(0), "{told}");
     assert!(pane.ended(), "something was lost or offered twice, or the nodes differ");
     assert_eq!(nodes_in(&folder), 0, "everything is ended");
     std::fs::remove_dir_all(folder).expect("ours");
@@ -354,8 +354,8 @@ fn invalid_options_are_rejected_before_startup() {
         (&["--kill", "kyiv@1s", "--cut-off", "lviv@2s"], 2, "E-BAD-SCHEDULE"),
         (&["--headless", "--kill", "lviv@40s"], 2, "E-BAD-SCHEDULE"),
         (&["--duration", "0s"], 2, "E-BAD-SCHEDULE"),
-        (&["--kill", "lviv"], 2, "as in lviv@10s"),
-        (&["--data", taken.to_str().expect("UTF-8")], 3, "something in it already"),
+        (&["--kill", "lviv"], 2, "such as lviv@10s"),
+        (&["--data", taken.to_str().expect("UTF-8")], 3, "the directory is not empty"),
     ] {
         let output = demo(args);
         let said = text(&output.stderr);

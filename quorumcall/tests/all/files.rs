@@ -118,7 +118,7 @@ fn encrypted_backup_needs_no_ca_key() {
         grep -q 'does not include the CA key' warnings
         grep -q '"encrypted": true' summary
         q snapshot restore a.qc $place --data a --passphrase-file p --authority offline.pem >restored
-        grep -q 'are still valid' restored
+        grep -q 'remain valid' restored
         q snapshot save b.qc --encrypt --without-authority --passphrase-file p 2>warnings
         test -z "$(grep warning warnings)"
         fails 'protect nothing' q snapshot save c.qc --without-authority --passphrase-file p
@@ -285,7 +285,7 @@ fn reads_of_customer_data_are_audited_without_search_terms() {
         q audit list -o json >listed
         grep -q "$hash" listed
         sed 's/"count":0/"count":1/' audit.log >altered
-        fails 'the field count' q audit verify altered
+        fails 'field count' q audit verify altered
         "#,
     );
 }

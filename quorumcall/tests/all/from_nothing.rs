@@ -31,7 +31,7 @@ fn bootstrapped_cluster_survives_node_replacement_and_site_loss() {
     let why = two["survival"]["why"].as_str().expect("words");
     assert!(why.contains("all voters are at kyiv") && why.contains("a witness"), "{why}");
     // The token holds a loopback address, which refers to whichever machine uses it.
-    let hint = "that is this machine itself; if the cluster is on another one, run";
+    let hint = "that address is local to this machine; if the cluster runs on another machine, run";
     assert!(said(&world, "lviv").contains(hint), "{}", said(&world, "lviv"));
     world.join("dnipro", "dnipro");
     let three = world.until("three vote", |status| voters(status) == [1, 2, 3]);
@@ -43,7 +43,7 @@ fn bootstrapped_cluster_survives_node_replacement_and_site_loss() {
         assert!(three["sites"][2].get(field).is_some(), "{field}");
     }
     let begun = Instant::now();
-    while !said(&world, "dnipro").contains("votes, as one of 3: it is a full member") {
+    while !said(&world, "dnipro").contains("voter, one of 3: join complete") {
         assert!(begun.elapsed() < PATIENCE, "{}", said(&world, "dnipro"));
         std::thread::sleep(Duration::from_millis(200));
     }
@@ -96,7 +96,7 @@ fn bootstrapped_cluster_survives_node_replacement_and_site_loss() {
     let console = Pane::open(&world.identity);
     console.until(&["node 1 kyiv"]);
     world.kill("kyiv");
-    console.until(&["kyiv was lost"]);
+    console.until(&["kyiv went down"]);
     world.until("somebody leads", |status| status["leader"].as_u64().is_some_and(|at| at > 1));
     // Writes succeed again, possibly led by the witness, which transfers leadership after a minute.
     world.token("lviv", "voter");
@@ -108,7 +108,7 @@ fn an_identity_is_given_rotated_and_taken_back(world: &World) {
     let (vera, own) = (vera.display().to_string(), own.display().to_string());
     let issue = world.operator(&patiently(&["identity", "issue", "vera", "--out", &vera]));
     assert_eq!(issue.status.code(), Some(0), "{}", text(&issue.stderr));
-    assert!(text(&issue.stderr).contains("has no role yet"), "{}", text(&issue.stderr));
+    assert!(text(&issue.stderr).contains("has no roles"), "{}", text(&issue.stderr));
     let centre = world.data("centre.toml");
     let principal = "[[principal]]\nid = \"vera\"\nroles = [\"viewer\"]\n";
     std::fs::write(&centre, principal).expect("writable");

@@ -225,7 +225,7 @@ fn http_and_web_app_guides_work_as_documented() {
     until_listens(&pages);
 
     let said = shell.run(&put_in(programs.block("umask 077")));
-    assert!(said.contains("crm takes events"), "{said}");
+    assert!(said.contains("crm accepted the test event"), "{said}");
     let delivery = deliveries.recv_timeout(PATIENCE).expect("it is sent");
     fs::write(folder.join("headers"), json!(delivery.headers).to_string()).expect("writable");
     fs::write(folder.join("body"), &delivery.body).expect("writable");

@@ -270,7 +270,7 @@ fn gateway_rejects_unknown_site() {
         gateway.args(["gateway", "run", "--config"]).arg(config).output().expect("it starts");
     let said = String::from_utf8_lossy(&ended.stderr);
     assert_eq!(ended.status.code(), Some(2), "{said}");
-    assert!(said.contains("there is no site kiev") && said.contains("kyiv"), "{said}");
+    assert!(said.contains("site kiev does not exist") && said.contains("kyiv"), "{said}");
 }
 
 #[test]
@@ -361,7 +361,7 @@ fn webhook_receives_events_from_before_sender_started() {
         }
     }
     assert_eq!(kinds[0], "quorumcall.contact.enqueued");
-    assert_eq!(world.must(&["webhook", "test", "crm"]), "crm takes events\n");
+    assert_eq!(world.must(&["webhook", "test", "crm"]), "crm accepted the test event\n");
 }
 
 #[test]

@@ -85,6 +85,37 @@ const MOMENTARY: [&str; 45] = [
     "/upgrade/next",
     "/waited_ms",
 ];
+/// Human-readable strings in fields that are otherwise compared exactly, as (released, current)
+/// pairs. Those that [`language::received`] rewords need no entry.
+const REWORDED: [(&str, &str); 4] = [
+    ("2 openings", "2 opening periods"),
+    ("from node 1, with the authority's key", "from node 1, including the CA key"),
+    ("from node 1, without the authority's key", "from node 1, excluding the CA key"),
+    (
+        "offline; 1 conversation goes on WITHOUT THE AGENT",
+        "offline; 1 conversation continues WITHOUT THE AGENT",
+    ),
+];
+/// Table headers, as (released, current) pairs. A renamed column keeps its position.
+const RENAMED_COLUMNS: [(&str, &str); 17] = [
+    ("ACT", "ACTION"),
+    ("AGENTS THEN", "AGENTS AFTER"),
+    ("AGENTS THERE", "SITE AGENTS"),
+    ("ENGAGED", "ACTIVE"),
+    ("FREE", "AVAIL"),
+    ("HANDLED", "ONGOING"),
+    ("HEARD", "SEEN"),
+    ("IN TARGET", "WITHIN SL"),
+    ("LEFT FREE", "AVAIL LEFT"),
+    ("LOAD THEN", "LOAD AFTER"),
+    ("NOT LISTED", "UNLISTED"),
+    ("OLDEST", "MAX WAIT"),
+    ("PROGRAM", "VERSION"),
+    ("RULES", "LEVEL"),
+    ("SERVES", "QUEUES"),
+    ("THEN", "AFTER"),
+    ("THERE", "AT SITE"),
+];
 /// Commands whose output is random, or depends on when the cluster detects lost agents and elapsed
 /// days.
 const LOOSE: [&str; 7] = [
@@ -190,6 +221,12 @@ fn is_momentary(place: &str) -> bool {
         || MOMENTARY.iter().any(|end| place.ends_with(end))
 }
 
+/// Returns whether `new` is the current wording of the released text `old`.
+fn is_reworded(old: &Value, new: &Value) -> bool {
+    let (Some(old), Some(new)) = (old.as_str(), new.as_str()) else { return false };
+    REWORDED.contains(&(old, new)) || language::received(old) == new
+}
+
 /// Collects the differences that would break a client of the old output. `is_open` decides whether
 /// the value at a path may differ.
 fn differences(
@@ -231,7 +268,7 @@ fn differences(
             let is_alike = old.is_null()
                 || new.is_null()
                 || std::mem::discriminant(old) == std::mem::discriminant(new);
-            if old != new && !(is_open(&place(path), old) && is_alike) {
+            if old != new && !is_reworded(old, new) && !(is_open(&place(path), old) && is_alike) {
                 found.push(format!("{path}: {old} is now {new}"));
             }
         }
@@ -268,7 +305,13 @@ fn columns(header: &str) -> Vec<&str> {
 /// Returns whether a table in `printed` starts with the columns in `old`, as scripts that select
 /// columns by position require.
 pub fn has_columns(printed: &str, old: &str) -> bool {
-    printed.lines().any(|line| columns(line).starts_with(&columns(old)))
+    let mut expected = columns(old);
+    for name in &mut expected {
+        if let Some((_, current)) = RENAMED_COLUMNS.iter().find(|(released, _)| released == name) {
+            *name = current;
+        }
+    }
+    printed.lines().any(|line| columns(line).starts_with(&expected))
 }
 
 /// Returns the error code, or the first words of a usage error.

@@ -120,7 +120,7 @@ fn interrupt_stops_nodes_and_prints_log_location() {
         let read = stderr.read_line(&mut said).expect("words");
         assert!(read > 0, "it ended by itself: {said}");
     }
-    let folder = said.lines().find_map(|line| line.strip_prefix("starting nodes in kyiv: "));
+    let folder = said.lines().find_map(|line| line.strip_prefix("starting nodes at kyiv: "));
     let folder = PathBuf::from(folder.expect("a folder"));
     let pid = child.id().to_string();
     let sent = Command::new("kill").args(["-s", "INT", &pid]).status().expect("kill is there");

@@ -6,7 +6,7 @@ use crate::console::pane::Pane;
 /// A released backup without the CA key.
 const BACKUP: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/released/backup.qc");
 const QUESTION: &str = "List of erased customers";
-const WARNING: &str = "warning: whoever was erased";
+const WARNING: &str = "warning: no list of erased customers";
 
 /// Opens a shell in a fresh directory, where `$RESTORE` and `$SNAPSHOT` both restore the backup.
 fn shell(name: &str) -> Pane {

@@ -47,7 +47,7 @@ fn ctrl_c_at_hidden_prompt_restores_echo() {
     let folder = folder("terminal-hidden");
     let mut pane = Pane::shell(&folder, &[]);
     pane.press(&format!("{PROGRAM} snapshot save backup.qc; echo code $?; stty -a\r"));
-    pane.until(&["Passphrase for the authority's key:"]);
+    pane.until(&["CA key passphrase:"]);
     pane.press("half a passph\u{3}");
     let text = pane.until(&["E-INTERRUPTED", "code 130", " icanon", " echo "]);
     assert!(!text.contains("-icanon") && !text.contains(" -echo "), "{text}");
@@ -65,7 +65,7 @@ fn signal_at_hidden_prompt_restores_terminal() {
         // Use a fresh screen, since the previous one still shows the prompt.
         let mut pane = Pane::shell(&folder, &[]);
         pane.press("sh script\r");
-        pane.until(&["Passphrase for the authority's key:"]);
+        pane.until(&["CA key passphrase:"]);
         pane.signal_foreground(signal);
         let text = pane.until(&[code, " icanon", " echo "]);
         assert!(!text.contains("-icanon") && !text.contains(" -echo "), "{text}");
@@ -94,7 +94,7 @@ fn suspended_console_releases_terminal_until_resumed() {
     let (mut pane, _node) = console("terminal-stopped", "");
     // Suspend both by key and by signal.
     for stop in ["\u{1a}", "kill"] {
-        pane.until(&["It is tried again and again; q leaves."]);
+        pane.until(&["Retrying; press q to quit."]);
         match stop {
             "kill" => pane.signal_foreground(Signal::TSTP),
             key => pane.press(key),
@@ -106,7 +106,7 @@ fn suspended_console_releases_terminal_until_resumed() {
         assert!(!text.contains("-icanon") && !text.contains(" -echo "), "{text}");
         pane.press("fg\r");
     }
-    pane.until(&["It is tried again and again; q leaves."]);
+    pane.until(&["Retrying; press q to quit."]);
     assert!(pane.is_taken());
     pane.press("q");
     pane.press("echo left $?\r");
@@ -117,17 +117,17 @@ fn suspended_console_releases_terminal_until_resumed() {
 #[test]
 fn console_detects_resize_without_sigwinch() {
     let (pane, _node) = console("terminal-resized", "env --block-signal=WINCH");
-    pane.until(&["It is tried again and again; q leaves."]);
+    pane.until(&["Retrying; press q to quit."]);
     pane.resize(9, 60);
-    pane.until(&["there are 60x9."]);
+    pane.until(&["Terminal is 60x9;"]);
     pane.resize(30, 100);
-    pane.until(&["It is tried again and again; q leaves."]);
+    pane.until(&["Retrying; press q to quit."]);
 }
 
 #[test]
 fn key_press_during_resize_is_handled_immediately() {
     let (mut pane, _node) = console("terminal-key", "");
-    pane.until(&["It is tried again and again; q leaves."]);
+    pane.until(&["Retrying; press q to quit."]);
     let mut line = ":".to_owned();
     pane.press(&line);
     for columns in 60..100 {

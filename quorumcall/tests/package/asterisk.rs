@@ -100,7 +100,7 @@ pub fn connect(machine: &Machine, asterisk: Option<Asterisk>) {
             fs::write(machine.root.join("etc/asterisk").join(name), text).unwrap();
         }
         start_connector(machine, |_| {});
-        return until_connector_says(machine, "Asterisk is away");
+        return until_connector_says(machine, "lost connection to Asterisk");
     };
     // Only this thread and its children enter the container's network namespace.
     thread::scope(|scope| {
@@ -110,8 +110,8 @@ pub fn connect(machine: &Machine, asterisk: Option<Asterisk>) {
             move_into_link_name_space(network.as_fd(), kind).unwrap();
             asterisk.start_again();
             start_connector(machine, |command| drop(asterisk.cli(command)));
-            until_connector_says(machine, "connected with Asterisk");
-            until_connector_says(machine, "connected with the cluster");
+            until_connector_says(machine, "connected to Asterisk");
+            until_connector_says(machine, "connected to the cluster");
             let runtime = runtime::Builder::new_current_thread().enable_all().build().unwrap();
             runtime.block_on(call(&asterisk));
         });

@@ -454,7 +454,7 @@ impl Connector {
     /// Starts the connector and waits until it is connected to both Asterisk and the cluster.
     pub fn start(&mut self) {
         self.spawn();
-        self.until_says("connected with the cluster");
+        self.until_says("connected to the cluster");
     }
 
     /// Starts the connector without waiting.

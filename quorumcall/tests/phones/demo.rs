@@ -94,10 +94,10 @@ fn demo_agent_answers_call_and_no_process_outlives_demo() {
         let line = demo.until_says("said", "call sip:600@");
         let address = line.split(['@', ' ']).find_map(|word| word.parse().ok());
         let phone = Phone::new("ann", [127, 0, 0, 20].into(), address.expect("an address"));
-        demo.until_says("data/gateway.log", "connected with the cluster");
+        demo.until_says("data/gateway.log", "connected to the cluster");
 
         let call = phone.call("600");
-        let line = demo.until_says("said", " answered after ");
+        let line = demo.until_says("said", "answered by ");
         assert!(["Kyiv", "Lviv", "Dnipro"].iter().any(|city| line.contains(city)), "{line}");
         // The agent's phone echoes the audio.
         call.until_hears("ann").await;

@@ -82,7 +82,7 @@ fn phone_in_call_is_busy_for_other_sites() {
         marko.next_incoming_call().await.answer();
         lenas.until_hears("marko").await;
         centre.until_not_ready("lena", "other-call");
-        centre.until_refused(&listen, "lena does not ring: it is in a call");
+        centre.until_refused(&listen, "cannot ring lena: the phone is on another call");
         lenas.until_hears("marko").await;
         lenas.hang_up();
         centre.until_ready("lena");

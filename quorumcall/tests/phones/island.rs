@@ -180,7 +180,7 @@ async fn pass_on(
 ) -> Call {
     boryss.transfer("lena").await;
     assert!(boryss.until_transferred().await >= 400, "nobody reaches her");
-    connector.until_says("this city is cut off from the one with that phone");
+    connector.until_says("this site is partitioned from the phone's site");
     customer.until_hears("borys").await;
 
     assert_eq!(maria.call("*45").until_over().await.code, 0);
@@ -308,7 +308,7 @@ fn island_serves_callers_and_reports_count_each_once() {
         centre.cut_off();
         sleep(FLAPS_FOR).await;
         network::mend();
-        connector.until_says("this city works with the others again");
+        connector.until_says("site left island mode and rejoined the cluster");
         floor.until_served(Instant::now()).await;
         until_no_island(&centre).await;
         floor.is_closed.store(true, Ordering::Relaxed);
@@ -324,7 +324,7 @@ fn island_serves_callers_and_reports_count_each_once() {
         assert_eq!((vira.called(), maria.called()), (1, 2), "no phone rings that talks");
         ivans.until_hears("lena").await;
         assert_eq!(lena.called(), 1);
-        assert!(!of_lviv.has_said("this city is cut off"), "it has always reached a majority");
+        assert!(!of_lviv.has_said("site is partitioned"), "it has always reached a majority");
         ivans.hang_up();
         lenas.until_over().await;
         talks.hang_up();

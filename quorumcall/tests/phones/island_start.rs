@@ -65,7 +65,7 @@ fn cross_site_conversation_survives_an_island_if_the_trunk_works() {
         centre.cut_off();
         at_kyiv.until_says(ISLAND_STARTED);
         network::mend();
-        at_kyiv.until_says("this city works with the others again");
+        at_kyiv.until_says("site left island mode and rejoined the cluster");
         let second = ivan.call("600");
         second.until_hears("music").await;
         centre.until_waiting(1);
@@ -113,7 +113,7 @@ fn caller_keeps_their_place_if_the_trunk_fails_with_the_partition() {
         call.hang_up();
 
         network::mend();
-        at_kyiv.until_says("this city works with the others again");
+        at_kyiv.until_says("site left island mode and rejoined the cluster");
         centre.until_no_contact();
         assert_eq!(centre.until_closed(&contact), ("handled".into(), "borys".into()));
         assert_eq!(centre.report().len(), 2, "each caller has one record");

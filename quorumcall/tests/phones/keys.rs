@@ -87,7 +87,7 @@ fn going_ready_during_another_call_yields_no_offers() {
         let rings = borys.next_incoming_call().await;
         rings.answer();
         private.until_hears("borys").await;
-        connector.until_logs("the cluster knows of another call agent=\"anna\" in_use=true");
+        connector.until_logs("reported phone state to the cluster agent=\"anna\" in_use=true");
         let mut at_anna = Desk::open(&centre, "anna").await;
         centre.until_not_ready("anna", "other-call");
         let call = ann.call("600");

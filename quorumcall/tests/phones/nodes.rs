@@ -14,9 +14,9 @@ fn connector_fails_over_to_discovered_nodes() {
         let mut connector = centre.connector_of(1, "kyiv", &kyiv);
         centre.kill(1);
         connector.spawn();
-        connector.until_says("no node of the cluster answers yet");
+        connector.until_says("no cluster node is reachable yet");
         centre.start_again(1);
-        connector.until_says("the nodes of the cluster are not those they were");
+        connector.until_says("cluster node list changed");
 
         let (anna, ann) = (kyiv.phone("anna"), kyiv.caller("ann"));
         anna.call("*45").until_over().await;

@@ -186,7 +186,7 @@ fn no_callback_during_survey_or_ivr_menu() {
         // Schedule the callback during the survey, which a restarted connector finds in progress.
         annas.hang_up();
         call.until_hears("how-was-it").await;
-        connector.until_says("a customer is on the line");
+        connector.until_says("customer is still connected without a contact");
         let (callback, at_ms) = ("promised".to_owned(), 0);
         let promise = work::CallBackAt { contact, token, callback, at_ms, number: None };
         at_anna.work(Command::CallBackAt(promise)).await;
@@ -194,7 +194,7 @@ fn no_callback_during_survey_or_ivr_menu() {
         assert_eq!(vira.call(&format!("*49{NUMBER}")).until_over().await.code, 486);
         connector.kill();
         connector.start();
-        connector.until_says("a customer is on the line");
+        connector.until_says("customer is still connected without a contact");
 
         // Oleh cannot be dialled while he is in the IVR menu, which only the connector can see.
         let oleh = kyiv.caller("oleh");

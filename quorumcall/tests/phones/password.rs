@@ -21,7 +21,7 @@ fn connector_reports_wrong_password_and_recovers() {
         kyiv.change("ari.conf", OLD, NEW, "res_ari.so");
         // The WebSocket stays open, so the connector notices only on its next request.
         let call = ann.call("600");
-        connector.until_logs("Asterisk refuses the connector");
+        connector.until_logs("Asterisk rejected the connector");
         kyiv.change("ari.conf", NEW, OLD, "res_ari.so");
         let rings = anna.next_incoming_call().await;
         rings.answer();

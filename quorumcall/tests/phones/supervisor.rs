@@ -88,11 +88,11 @@ fn monitoring_request_reports_why_phone_does_not_ring() {
         viras.until_hears("borys").await;
         centre.until_not_ready("vira", "other-call");
 
-        let in_a_call = "vira does not ring: it is in a call";
+        let in_a_call = "cannot ring vira: the phone is on another call";
         for (phone, why) in [
             ("vira", in_a_call),
-            ("nobody", "nobody does not ring: it is off, or no line leads to it"),
-            ("anna", "anna still has contacts"),
+            ("nobody", "cannot ring nobody: the phone is off or unreachable"),
+            ("anna", "agent anna still has active contacts"),
         ] {
             let ends = ["--phone", phone, "--reason", "coaching"];
             centre.until_refused(&[&["agent", "listen", "anna"], &ends[..]].concat(), why);

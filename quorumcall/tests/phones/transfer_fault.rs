@@ -46,7 +46,7 @@ fn calls_survive_transfer_without_notifications() {
 
         // The channels were created by a connector that did not apply the workaround.
         connector.change(HAS_FIX, "");
-        connector.until_says("can end this version of Asterisk");
+        connector.until_says("can crash this Asterisk version");
         until_protected(&kyiv, "anna");
         send(&anna, "borys").await;
         let boryss = borys.next_incoming_call().await;
@@ -106,7 +106,7 @@ fn calls_survive_cross_site_transfer_without_notifications() {
         let mut connectors = [centre.connect("kyiv", &kyiv), centre.connect("lviv", &lviv)];
         for connector in &mut connectors {
             connector.change(HAS_FIX, "");
-            connector.until_says("can end this version of Asterisk");
+            connector.until_says("can crash this Asterisk version");
         }
         let (lena, borys, ann) = (lviv.phone("lena"), kyiv.phone("borys"), kyiv.caller("ann"));
         let (marko, olha) = (lviv.phone("marko"), lviv.phone("olha"));

@@ -139,7 +139,7 @@ fn what_a_log_in_by_ssh_costs() {
     ] {
         let console = sshd.console("olena");
         // From here, Enter opens the backlog queue.
-        console.until(&["service level", "who waits in bench-backlog"]);
+        console.until(&["service level", "waiting in bench-backlog"]);
         look_at(console, &sshd, screen, keys, path);
     }
 }
@@ -170,7 +170,7 @@ fn what_a_quiet_day_by_ssh_costs() {
         std::thread::sleep(Duration::from_secs(2) + Duration::from_secs(1) * silence / SILENCES);
         world.signal("kyiv", Signal::STOP);
         let begun = Instant::now();
-        console.until(&["this machine was silent, so"]);
+        console.until(&["the local node did not respond; tried"]);
         let took = begun.elapsed();
         world.signal("kyiv", Signal::CONT);
         assert!(console.quit());

@@ -7,7 +7,7 @@ use crate::cities::Operator;
 use crate::world::{World, json, text};
 
 /// The console's banner for stale data.
-const OLD: &str = "NO QUORUM: this is what node 1 has";
+const OLD: &str = "NO QUORUM: showing node 1's data";
 
 /// Requires that Olena and Vera have keys, Petro is revoked, and all three sites are voters.
 pub fn sessions_say_what_is_true_and_go_on(world: &mut World, sshd: &Sshd) {
@@ -17,7 +17,7 @@ pub fn sessions_say_what_is_true_and_go_on(world: &mut World, sshd: &Sshd) {
     let mut olena = sshd.console("olena");
     olena.until(&["Three cities", "olena supervisor"]);
     olena.press("2");
-    olena.until(&["dnipro", "leads"]);
+    olena.until(&["dnipro", "leader"]);
     let of_vera = ["audit", "list", "--principal", "vera"];
     let before = log_ins(&operator.until(&of_vera, |_| true));
 
@@ -54,8 +54,12 @@ pub fn sessions_say_what_is_true_and_go_on(world: &mut World, sshd: &Sshd) {
     sshd.certify("other", "authority", ("petro", "petro"), "+1h");
     let refused = sshd.ssh("other", &status);
     assert_eq!(refused.status.code(), Some(3), "{}\n{}", text(&refused.stderr), sshd.log());
-    assert!(text(&refused.stderr).contains("petro was revoked"), "{}", text(&refused.stderr));
-    vera.until(&[OLD, "vera supervisor", "1 of 3 voters answer, 2 are needed"]);
+    assert!(
+        text(&refused.stderr).contains("access for petro has been revoked"),
+        "{}",
+        text(&refused.stderr)
+    );
+    vera.until(&[OLD, "vera supervisor", "1 of 3 voters reachable, 2 required"]);
 
     // A dropped connection leaves no session behind and does not affect others.
     assert_eq!(sshd.sessions(), 2);

@@ -51,15 +51,15 @@ pub fn each_acts_as_themselves(world: &World, sshd: &Sshd) {
         console.press("Enight shift\r");
     }
     for (console, (_, queue)) in consoles.iter_mut().zip(PEOPLE) {
-        console.until(&["MAY CHANGE"]);
+        console.until(&["READ-WRITE"]);
         console.press(&format!(":queue close {queue} --for 1h\r"));
     }
     for console in &mut consoles {
         console.consent();
-        console.answer("Why?", "a flood of letters\r");
+        console.answer("Reason for the audit log", "a flood of letters\r");
     }
     for console in &consoles {
-        console.until(&["v in full"]);
+        console.until(&["v details"]);
     }
     let operator = Operator::at(world.identity.clone());
     let trail = operator.until(&["audit", "list"], |trail| {

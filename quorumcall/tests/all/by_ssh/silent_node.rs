@@ -36,14 +36,14 @@ fn session_fails_over_to_other_nodes() {
     let mut olena = sshd.console("olena");
     olena.until(&["Three cities", "dnipro"]);
     world.signal("kyiv", Signal::STOP);
-    olena.until(&["this machine was silent, so"]);
+    olena.until(&["the local node did not respond; tried"]);
     olena.until_so("a lost city", |text| text.contains("X lost") || text.contains("✖ lost"));
     olena.press("Enight shift\r");
-    olena.until(&["MAY CHANGE"]);
+    olena.until(&["READ-WRITE"]);
     olena.press(":queue close billing --for 1h\r");
     olena.consent();
-    olena.answer("Why?", "nobody is there\r");
-    olena.until(&["v in full"]);
+    olena.answer("Reason for the audit log", "nobody is there\r");
+    olena.until(&["v details"]);
     assert!(olena.quit());
     let operator = Operator::at(world.identity.clone());
     let trail = operator.until(&["audit", "list", "--linearizable"], |_| true);
@@ -61,12 +61,12 @@ fn session_fails_over_to_other_nodes() {
     let console = sshd.console("olena");
     console.until(&["node 1 kyiv"]);
     let mut olena = sshd.terminal("olena", &[], &[&drill[..], &["--yes"]].concat());
-    olena.until(&["drill 1: kyiv counts as lost"]);
+    olena.until(&["drill 1: kyiv was declared lost"]);
     console
         .until_so("another node", |text| ["node 2 ", "node 3 "].iter().any(|n| text.contains(n)));
     assert!(console.quit());
     world.must(&["drill", "abort", "1", "--yes", "--reason", "enough seen"]);
-    olena.until(&["is in service again"]);
+    olena.until(&["is back in service"]);
     olena.press("\u{3}");
     assert!(!olena.ended());
 }

@@ -122,7 +122,7 @@ fn console_supports_night_shift_workflow() {
     by_variable.env("TZ", "Asia/Tokyo");
     for mut find in [by_option, by_variable] {
         let found = find.output().expect("the program starts");
-        assert!(text(&found.stdout).contains("times of Asia/Tokyo"), "{found:?}");
+        assert!(text(&found.stdout).contains("time zone: Asia/Tokyo"), "{found:?}");
     }
     let identity = cluster.operator_path();
     let mut pane = Pane::open(&identity);
@@ -144,38 +144,38 @@ fn console_supports_night_shift_workflow() {
     pane.press("4");
     pane.until(&["agent-5", "just logged"]);
     pane.press(" r");
-    pane.until(&["this session is read-only", "agent ready agent-0 --dry-run"]);
+    pane.until(&["read-only session", "agent ready agent-0 --dry-run"]);
     // The same plan is shown again, now with a confirmation prompt.
     pane.press("Enight shift\r");
-    pane.until(&["MAY CHANGE 14m", "Make 1 agent ready?"]);
+    pane.until(&["READ-WRITE 14m", "Set 1 agent to ready?"]);
     pane.press("n");
     // One agent is already selected.
     pane.press("    m");
     pane.until(&["agent move agent-0 agent-1 agent-2 agent-3 agent-4 --to"]);
     pane.press("billing\r1h\r");
     pane.consent();
-    pane.answer("Why?", "a flood of bills\r");
+    pane.answer("Reason for the audit log", "a flood of bills\r");
     pane.until(&["billing 1", "in 59m"]);
 
     // A drain is cluster state and outlives the terminal.
     pane.press("2/lviv\rd");
-    pane.answer("Write lviv to drain it", "lviv\r");
-    pane.answer("Why?", "works\r");
+    pane.answer("Type lviv to drain the site", "lviv\r");
+    pane.answer("Reason for the audit log", "works\r");
     pane.until(&["▲ drain"]);
     pane.hang_up();
     // Write access does not outlive the terminal.
     operator.until_answered(&["audit", "list"], |listed| {
-        text(&listed.stdout).contains("step down from elevation")
+        text(&listed.stdout).contains("step down write access grant")
     });
     let mut pane = Pane::open(&identity);
     pane.until(&["read-only", "service level"]);
     pane.press("6");
     pane.until(&["drain", "lviv", "move", "agent-0"]);
     pane.press("Eback to work\r");
-    pane.until(&["MAY CHANGE 14m"]);
+    pane.until(&["READ-WRITE 14m"]);
     pane.press(":site return lviv\r");
-    pane.answer("Write lviv to", "lviv\r");
-    pane.answer("Why?", "works are over\r");
+    pane.answer("Type lviv to", "lviv\r");
+    pane.answer("Reason for the audit log", "works are over\r");
     pane.press("2");
     pane.until(&["lviv", "● active"]);
 
@@ -184,8 +184,8 @@ fn console_supports_night_shift_workflow() {
     operator.until_answered(&kyiv, |output| output.status.success());
     pane.press("/dnipro\rL");
     pane.consent();
-    pane.answer("Why?", "rehearsal\r");
-    pane.until(&["dnipro", "leads"]);
+    pane.answer("Reason for the audit log", "rehearsal\r");
+    pane.until(&["dnipro", "leader"]);
     cluster.kill(3);
     pane.until(&["✖ lost"]);
     // On a slow link, a key can arrive in the same read as Escape.
@@ -195,12 +195,12 @@ fn console_supports_night_shift_workflow() {
     pane.press("f");
     pane.until(&["loss of dnipro"]);
     pane.until_so("the phases of the loss", |text| {
-        reached(text, "dnipro counts as lost") && reached(text, "nobody led for")
+        reached(text, "dnipro marked as lost") && reached(text, "no leader for")
     });
     pane.press("7");
-    pane.until(&["site-lost:dnipro", "✖ act"]);
+    pane.until(&["site-lost:dnipro", "✖ critical"]);
     pane.press("/site-lost\ra");
-    pane.answer("A note for the next shift", "their power is out\r");
+    pane.answer("Note for the next shift", "their power is out\r");
     pane.until(&["site-lost:dnipro", "operator", ": their power is out"]);
     // A second loss costs the quorum. Dashboards remain visible and show their age.
     cluster.kill(2);
@@ -209,7 +209,7 @@ fn console_supports_night_shift_workflow() {
     cluster.start(3).expect("a process");
     pane.press("2");
     let back = pane.until(&["dnipro", "1 of 3"]);
-    assert!(!back.contains("NO NODE"), "{back}");
+    assert!(!back.contains("NO RESPONSE"), "{back}");
     operator.until(&["cluster", "status", "--linearizable"], |json| {
         let well = |site: &serde_json::Value| site["state"] == "active" && site["silent"] == false;
         json["leader"].is_u64() && json["sites"].as_array().is_some_and(|all| all.iter().all(well))
@@ -223,19 +223,19 @@ fn console_supports_night_shift_workflow() {
         text.lines().any(|line| line.contains("Z ") && line.contains("dnipro is lost"))
     });
     pane.press(" ");
-    pane.until(&["THE PAST", "2 CITY", "kyiv"]);
+    pane.until(&["HISTORY", "2 SITE", "kyiv"]);
     pane.press("n");
-    pane.until_so("the present", |text| text.contains("New here?") && !text.contains("THE PAST"));
+    pane.until_so("the present", |text| text.contains("New here?") && !text.contains("HISTORY"));
 
     // Run a drill and check its phases and report.
     pane.press(":drill run site-loss --site lviv --duration 10s\r");
-    pane.answer("What should the drill show?", "nobody is lost\r");
-    pane.answer("Write lviv to lose it for the drill", "lviv\r");
-    pane.answer("Why?", "twice a year\r");
-    pane.until(&["DRILL 1: lviv is lost on purpose"]);
+    pane.answer("Objective of the drill", "nobody is lost\r");
+    pane.answer("Type lviv to take the site down for the drill", "lviv\r");
+    pane.answer("Reason for the audit log", "twice a year\r");
+    pane.until(&["DRILL 1: lviv: simulated failure"]);
     pane.press("f");
     pane.until_so("the phases of the drill", |text| {
-        reached(text, "lviv is cut off") && reached(text, "lviv counts as lost")
+        reached(text, "lviv is partitioned") && reached(text, "lviv marked as lost")
     });
     pane.press("7");
     pane.until(&["DRILL 1: lviv"]);
@@ -245,9 +245,13 @@ fn console_supports_night_shift_workflow() {
     // A finished operation stays in the same list, and its report includes what this console
     // observed.
     pane.press("f");
-    pane.until(&["the drill is over"]);
+    pane.until(&["drill finished"]);
     pane.press("r");
-    pane.until(&["Drill 1: loss of lviv", "Objective: nobody is lost", "it watched from"]);
+    pane.until(&[
+        "Drill 1: loss of lviv",
+        "Objective: nobody is lost",
+        "Observed from this terminal (",
+    ]);
     assert!(pane.quit());
 
     // `--wall` starts in the wallboard view.
@@ -279,7 +283,7 @@ fn a_viewer_changes_nothing(cluster: &LocalCluster, operator: &Operator) {
     pane.press("Elet me\r");
     pane.until(&["vera", "supervisor"]);
     pane.press("2d");
-    pane.until(&["this session is read-only"]);
+    pane.until(&["read-only session"]);
     assert!(pane.quit());
     let identity = path.to_str().expect("UTF-8");
     for line in ["site drain lviv", "agent log-out agent-0", "queue close post --for 1h"] {

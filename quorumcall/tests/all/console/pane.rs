@@ -172,7 +172,7 @@ impl Pane {
 
     /// Waits for a plan and confirms it.
     pub fn consent(&mut self) {
-        self.until(&["no, unless you press y"]);
+        self.until(&["[y/N]"]);
         thread::sleep(Duration::from_millis(600));
         self.press("y");
     }

@@ -29,7 +29,7 @@ fn does(pane: &mut Pane, steps: &[(&str, &str)]) -> usize {
                 pane.consent();
                 // Accept the elevation's reason as the default. The prompt ignores an Enter that
                 // arrives too early.
-                pane.until(&["Why?"]);
+                pane.until(&["Reason for the audit log"]);
                 thread::sleep(Duration::from_millis(600));
                 pane.press("\r");
             }
@@ -67,13 +67,13 @@ fn five_routine_tasks_take_few_keystrokes() {
     assert_eq!(does(&mut pane, &find), 7);
 
     let take_over =
-        [("7", ": I ring round"), ("a", "A note for the next shift"), ("mine now\r", ": mine now")];
+        [("7", ": I ring round"), ("a", "Note for the next shift"), ("mine now\r", ": mine now")];
     assert_eq!(does(&mut pane, &take_over), 2 + "mine now\r".len());
 
     pane.press("Enight shift\r");
-    pane.until(&["MAY CHANGE"]);
+    pane.until(&["READ-WRITE"]);
     let mend =
-        [("7", "agent ready --queue post"), ("d", "Make 6 agents ready?"), ("y\r", "in full")];
+        [("7", "agent ready --queue post"), ("d", "Set 6 agents to ready?"), ("y\r", "v details")];
     assert_eq!(does(&mut pane, &mend), 4);
     operator.until(&["alarm", "list"], |json| !json.to_string().contains(alarm));
 
@@ -82,13 +82,13 @@ fn five_routine_tasks_take_few_keystrokes() {
         ("4", "Agent 5"),
         ("*mb\t2h\r", "Move 6 agents to billing for 2h?"),
         ("y\r", "in 1h 59m"),
-        ("b", "Move 6 agents back?"),
-        ("y\r", "in full"),
+        ("b", "Move 6 agents back to their usual queues?"),
+        ("y\r", "v details"),
     ];
     assert_eq!(does(&mut pane, &move_and_back), 13);
     operator.until(&["agent", "list"], |json| !json.to_string().contains("billing"));
 
-    let close = [("3", "Рахунки"), ("c18:00\r", "Close billing until "), ("y\r", "in full")];
+    let close = [("3", "Рахунки"), ("c18:00\r", "Close billing until "), ("y\r", "v details")];
     assert_eq!(does(&mut pane, &close), 10);
     let listed = operator.must(&["queue", "list"]);
     assert!(listed.contains(" 18:00:00"), "{listed}");

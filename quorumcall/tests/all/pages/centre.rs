@@ -394,7 +394,7 @@ impl Centre {
         page.fill("textbox", "New password", PASSWORD);
         page.press("Enter");
         // Requests fail while there is no leader, so retry as a user would.
-        while page.says("the cluster does not answer now") {
+        while page.says("the cluster is unavailable") {
             page.press("Enter");
         }
         page.until(&[&format!("you sign in with the name {person}")]);

@@ -35,11 +35,9 @@ const ANSWERS: &str = "http-5d74c742";
 const REST: Duration = Duration::from_millis(300);
 
 /// Strings that have been extended since the release, as (old, new) pairs.
-const GROWN: [(&str, &str); 3] = [
-    ("GET, DELETE", "GET, HEAD, DELETE"),
-    ("gateway; anna", "gateway, wallboard; anna"),
-    ("missing field `contact`", "missing field `contact` at line 1 column 14"),
-];
+const GROWN: [(&str, &str); 1] = [("GET, DELETE", "GET, HEAD, DELETE")];
+/// The human-readable explanation of a problem, whose wording may differ. Clients use its `code`.
+const DETAIL: &str = "/body/detail";
 
 /// A gateway in front of the released cluster, and its clients.
 struct Story {
@@ -148,7 +146,8 @@ impl Story {
         let begun = Instant::now();
         loop {
             let mut found = Vec::new();
-            differences(old, &self.ask(line), line, &|_, _| false, &mut found);
+            let is_open = |place: &str, _: &Value| place.ends_with(DETAIL);
+            differences(old, &self.ask(line), line, &is_open, &mut found);
             if found.is_empty() || !line.contains(" GET /") || begun.elapsed() > patience {
                 return found;
             }
