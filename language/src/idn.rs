@@ -1,16 +1,14 @@
-//! Converts the internationalised domain of an e-mail or SIP address between Unicode and Punycode (RFC 3492).
+//! Converts the domain of an e-mail or SIP address between Unicode and Punycode (RFC 3492).
 //!
-//! Mail servers deliver the same address in either form: `anna@bücher.example` or `anna@xn--bcher-kva.example`.
+//! Mail servers deliver the same address in either form: `anna@bücher.example` or
+//! `anna@xn--bcher-kva.example`.
 
 use acd::naming::canonical;
+use idna::punycode;
 
 const PREFIX: &str = "xn--";
-/// The DNS limit on a label. It also keeps the encoder's arithmetic from overflowing.
+/// The DNS limit on a label.
 const LABEL_LENGTH_MAX: usize = 63;
-const DIGITS: &[u8] = b"abcdefghijklmnopqrstuvwxyz0123456789";
-const BASE: u32 = 36;
-const FIRST_NON_ASCII: u32 = 128;
-const INITIAL_BIAS: u32 = 72;
 
 /// Returns the [canonical] form of a customer's name, with its domain, if any, in Unicode.
 pub(crate) fn with_unicode_domain(name: &str) -> String {
@@ -34,90 +32,18 @@ fn map_labels(address: &str, convert: impl Fn(&str) -> Option<String>) -> String
 
 /// Encodes a label. Returns `None` if it is ASCII or too long.
 fn encode(label: &str) -> Option<String> {
-    let points: Vec<u32> = label.chars().map(u32::from).collect();
-    if label.is_ascii() || points.len() > LABEL_LENGTH_MAX {
+    if label.is_ascii() || label.chars().count() > LABEL_LENGTH_MAX {
         return None;
     }
-    let mut encoded: String = label.chars().filter(char::is_ascii).collect();
-    let ascii = encoded.len() as u32;
-    if ascii > 0 {
-        encoded.push('-');
-    }
-    let (mut floor, mut delta, mut bias, mut done) = (FIRST_NON_ASCII, 0, INITIAL_BIAS, ascii);
-    while let Some(next) = points.iter().copied().filter(|point| *point >= floor).min() {
-        delta += (next - floor) * (done + 1);
-        for point in &points {
-            if *point < next {
-                delta += 1;
-            } else if *point == next {
-                push_integer(&mut encoded, delta, bias);
-                bias = adapt_bias(delta, done + 1, done == ascii);
-                (delta, done) = (0, done + 1);
-            }
-        }
-        (delta, floor) = (delta + 1, next + 1);
-    }
-    Some(encoded)
+    punycode::encode_str(label)
 }
 
-/// Decodes a label without its prefix. Returns `None` unless it is the encoding of a non-ASCII label.
+/// Decodes a label without its prefix. Returns `None` unless it encodes a non-ASCII label.
 fn decode(encoded: &str) -> Option<String> {
     if encoded.len() > LABEL_LENGTH_MAX {
         return None;
     }
-    let (ascii, digits) = encoded.rsplit_once('-').unwrap_or(("", encoded));
-    let (mut label, mut digits) = (ascii.chars().collect::<Vec<_>>(), digits.bytes());
-    let (mut point, mut position, mut bias) = (FIRST_NON_ASCII, 0_u32, INITIAL_BIAS);
-    while digits.len() > 0 {
-        let (delta, length) = (read_integer(&mut digits, bias)?, label.len() as u32 + 1);
-        bias = adapt_bias(delta, length, position == 0);
-        position = position.checked_add(delta)?;
-        point = point.checked_add(position / length)?;
-        position %= length;
-        label.insert(position as usize, char::from_u32(point)?);
-        position += 1;
-    }
-    Some(String::from_iter(label)).filter(|label| encode(label).as_deref() == Some(encoded))
-}
-
-/// The thresholds of the successive digits of a variable-length integer. A digit below its threshold is the last.
-fn thresholds(bias: u32) -> impl Iterator<Item = u32> {
-    (1..).map(move |place| (place * BASE).saturating_sub(bias).clamp(1, 26))
-}
-
-fn push_integer(encoded: &mut String, mut value: u32, bias: u32) {
-    for threshold in thresholds(bias) {
-        if value < threshold {
-            break;
-        }
-        let (rest, radix) = (value - threshold, BASE - threshold);
-        encoded.push(DIGITS[(threshold + rest % radix) as usize].into());
-        value = rest / radix;
-    }
-    encoded.push(DIGITS[value as usize].into());
-}
-
-fn read_integer(digits: &mut impl Iterator<Item = u8>, bias: u32) -> Option<u32> {
-    let (mut value, mut weight) = (0_u32, 1_u32);
-    for (threshold, byte) in thresholds(bias).zip(digits) {
-        let digit = DIGITS.iter().position(|digit| *digit == byte)? as u32;
-        value = value.checked_add(digit.checked_mul(weight)?)?;
-        if digit < threshold {
-            return Some(value);
-        }
-        weight = weight.checked_mul(BASE - threshold)?;
-    }
-    None
-}
-
-/// The bias adaptation function of RFC 3492, 6.1, with the parameters of section 5.
-fn adapt_bias(delta: u32, length: u32, is_first: bool) -> u32 {
-    let damped = delta / if is_first { 700 } else { 2 };
-    let (mut delta, mut bias) = (damped + damped / length, 0);
-    while delta > (BASE - 1) * 26 / 2 {
-        (delta, bias) = (delta / (BASE - 1), bias + BASE);
-    }
-    bias + BASE * delta / (delta + 38)
+    punycode::decode_to_string(encoded).filter(|label| encode(label).as_deref() == Some(encoded))
 }
 
 #[cfg(test)]
