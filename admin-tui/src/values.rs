@@ -6,7 +6,7 @@ use acd::site::NodeRole;
 use acd::text::{Address, Label};
 use acd::time::Millis;
 use client::labels::all;
-use language::tr;
+use language::{rejection, tr};
 use proto::api::v1::CountedAs;
 use proto::stored::v1 as stored;
 
@@ -23,7 +23,7 @@ pub(crate) fn parse_span(text: &str) -> Result<Millis, String> {
 }
 
 pub(crate) fn parse_reason(text: &str) -> Result<Label, String> {
-    Label::new(text).map_err(|why| why.to_string())
+    Label::new(text).map_err(|why| rejection(&why))
 }
 
 /// Parses a node's peer address.
@@ -31,7 +31,7 @@ pub(crate) fn parse_node_address(text: &str) -> Result<Address, String> {
     if text.starts_with("0.0.0.0:") || text.starts_with("[::]:") {
         return Err(tr!("value-address-wildcard").into());
     }
-    Address::new(text).map_err(|why| why.to_string())
+    Address::new(text).map_err(|why| rejection(&why))
 }
 
 /// Returns a description of the slug format, for error messages.
@@ -40,7 +40,7 @@ pub(crate) fn slug() -> &'static str {
 }
 
 pub(crate) fn parse_site(text: &str) -> Result<SiteId, String> {
-    SiteId::new(text).map_err(|why| format!("{why}: {}", slug()))
+    SiteId::new(text).map_err(|why| format!("{}: {}", rejection(&why), slug()))
 }
 
 /// Parses a context name, which is a slug.
@@ -102,23 +102,23 @@ pub(crate) fn parse_customer(text: &str) -> Result<String, String> {
 }
 
 pub(crate) fn parse_queue(text: &str) -> Result<QueueId, String> {
-    QueueId::new(text).map_err(|why| format!("{why}: {}", slug()))
+    QueueId::new(text).map_err(|why| format!("{}: {}", rejection(&why), slug()))
 }
 
 pub(crate) fn parse_skill(text: &str) -> Result<SkillId, String> {
-    SkillId::new(text).map_err(|why| format!("{why}: {}", slug()))
+    SkillId::new(text).map_err(|why| format!("{}: {}", rejection(&why), slug()))
 }
 
 pub(crate) fn parse_agent(text: &str) -> Result<AgentId, String> {
-    AgentId::new(text).map_err(|why| format!("{why}: {}", slug()))
+    AgentId::new(text).map_err(|why| format!("{}: {}", rejection(&why), slug()))
 }
 
 pub(crate) fn parse_phone(text: &str) -> Result<PhoneName, String> {
     let form = tr!("value-phone-name-invalid");
-    PhoneName::new(text).map_err(|why| format!("{why}: {form}"))
+    PhoneName::new(text).map_err(|why| format!("{}: {form}", rejection(&why)))
 }
 
 pub(crate) fn parse_contact(text: &str) -> Result<ContactId, String> {
     let form = tr!("value-printable-ascii-invalid");
-    ContactId::new(text).map_err(|why| format!("{why}: {form}"))
+    ContactId::new(text).map_err(|why| format!("{}: {form}", rejection(&why)))
 }

@@ -421,7 +421,7 @@ fn output_is_printed_or_written_without_overwriting() {
     let out = folder.path().join("centre.toml");
     let to = out.to_str().expect("UTF-8");
     let said = run(folder.path(), &["--out", to], Output::Table).expect("written");
-    assert!(said.starts_with(&format!("{to}: imported 1 queues and 1 agents")), "{said}");
+    assert!(said.starts_with(&format!("{to}: imported queues: 1, agents: 1")), "{said}");
     let written = fs::read_to_string(&out).expect("a file");
     assert!(written.contains("home_site = \"main\""), "{written}");
     let failure = run(folder.path(), &["--out", to], Output::Table).expect_err("it is there");

@@ -89,7 +89,7 @@ freshness-records-incomplete = This node lacks some records: a partitioned site 
 identity-unusable = cannot use identity { $path }
 invariant-violated = the cluster violated a guarantee
 invariant-violated-remedy = keep the nodes' data directories and logs, and include them in a bug report
-island-agent-count = { $count ->
+agent-count = { $count ->
     [one] { $count } agent
    *[other] { $count } agents
 }

@@ -89,7 +89,7 @@ freshness-records-incomplete = У узла нет части записей: с�
 identity-unusable = удостоверением { $path } нельзя воспользоваться
 invariant-violated = кластер нарушил гарантию
 invariant-violated-remedy = сохраните каталоги данных и журналы узлов и приложите их к отчёту об ошибке
-island-agent-count = { $count ->
+agent-count = { $count ->
     [one] { $count } оператор
     [few] { $count } оператора
    *[other] { $count } операторов

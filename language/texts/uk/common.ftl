@@ -89,7 +89,7 @@ freshness-records-incomplete = Вузол не має частини запис�
 identity-unusable = посвідченням { $path } не можна скористатися
 invariant-violated = кластер порушив гарантію
 invariant-violated-remedy = збережіть каталоги даних і журнали вузлів і додайте їх до звіту про помилку
-island-agent-count = { $count ->
+agent-count = { $count ->
     [one] { $count } оператор
     [few] { $count } оператори
    *[other] { $count } операторів

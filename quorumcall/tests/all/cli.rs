@@ -56,7 +56,7 @@ fn replay_result_counts_every_line() {
     assert_eq!(result["real"]["service_level_negative"], 0.5);
     assert_eq!(result["first_skipped"]["wrong-column-count"], 4);
     let table = replay(&log, &["--local"]);
-    assert!(text(&table.stdout).contains("wrong-column-count  :       1, first on line 4\n"));
+    assert!(text(&table.stdout).contains("wrong-column-count         1, first on line 4\n"));
 }
 
 #[test]

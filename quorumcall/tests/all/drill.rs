@@ -155,7 +155,7 @@ fn leader_site_drill_ends_after_terminal_is_killed() {
     assert_eq!(running["drill"]["site"], city);
     // A different node may respond, and may not have applied the drill yet.
     operator.until_answered(&["cluster", "status"], |told| {
-        text(&told.stdout).contains("DRILL 1 IS RUNNING")
+        text(&told.stdout).contains("DRILL 1 IN PROGRESS")
     });
     terminal.kill().expect("it runs");
     terminal.wait().expect("it ends");
@@ -178,9 +178,9 @@ fn leader_site_drill_ends_after_terminal_is_killed() {
     let alone = &drill["island"]["given_back"][0];
     assert_eq!((&alone["closed"], &alone["live"]), (&1.into(), &1.into()), "{drill}");
     let lines = [
-        "- It served its own callers from ",
-        "- It had 2 calls, answered or not; the merge ended ",
-        "- Parted from their agent or front end for good: 0\n",
+        "- Island mode started ",
+        "- The site received 2 calls, answered or not; the merge finished ",
+        "- Permanently disconnected from their agent or ingress: 0\n",
     ];
     // A different node may respond, and may be behind.
     operator.until_answered(&["drill", "show", "1"], |report| {

@@ -151,8 +151,8 @@ fn cluster_recovers_from_permanent_quorum_loss() {
 
     let plan = ok(world.node(&["recover"], "kyiv"));
     for words in [
-        "dropped: node 2 at lviv",
-        "dropped: node 3",
+        "removed: node 2 at lviv",
+        "removed: node 3",
         "nothing was changed",
         "two \
          clusters",
@@ -255,7 +255,10 @@ fn backup_restores_cluster_without_customers_erased_since() {
     let refused = world.operator(&["snapshot", "save", &plain, "--without-authority"]);
     std::fs::remove_file(&events).expect("it is there");
     let said = text(&refused.stderr);
-    assert!(said.contains("E-UNAVAILABLE") && said.contains("check its folder events"), "{said}");
+    assert!(
+        said.contains("E-UNAVAILABLE") && said.contains("check its events directory"),
+        "{said}"
+    );
 
     // An unattended job without a passphrase still gets a backup, with a warning about what is
     // missing.
@@ -361,7 +364,7 @@ fn the_city_that_had_all_voters_burns_down_and_the_other_gets_a_new_authority(mu
     world.kill("lviv");
 
     let plan = ok(world.node(&["recover"], "lviv"));
-    assert!(plan.contains("NO AUTHORITY") && plan.contains("--new-authority"), "{plan}");
+    assert!(plan.contains("NO CA KEY") && plan.contains("--new-authority"), "{plan}");
     ok(world.node(&["recover", "--yes", "--reason", "odesa burnt down"], "lviv"));
     world.start(&["run"], "lviv");
     world.until("it leads alone", |status| status["leader"] == 1_003);

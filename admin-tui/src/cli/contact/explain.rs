@@ -349,7 +349,7 @@ impl Printable for Story {
         }
         if !self.excluded.is_empty() {
             let all: u64 = self.excluded.iter().map(|rule| u64::from(rule.agents)).sum();
-            let agents = tr!("island-agent-count", count = all);
+            let agents = tr!("agent-count", count = all);
             line("", "");
             line("", &tr!("contact-explain-exclusions", agents));
             for Exclusion { rule, about, agents } in &self.excluded {

@@ -139,7 +139,7 @@ impl SearchHit {
             SearchHitKind::Contact => self.channel.as_deref().unwrap_or("contact"),
             SearchHitKind::Agent => "agent",
             SearchHitKind::Queue => "queue",
-            SearchHitKind::Site => "city",
+            SearchHitKind::Site => "site",
             SearchHitKind::Code => "code",
         })
     }

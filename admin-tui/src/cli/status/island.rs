@@ -129,7 +129,7 @@ impl IslandRow {
             return left;
         }
         let calls = tr!("island-call-count", count = self.contacts);
-        let agents = tr!("island-agent-count", count = self.agents);
+        let agents = tr!("agent-count", count = self.agents);
         format!("{calls}, {agents}; {left}")
     }
 

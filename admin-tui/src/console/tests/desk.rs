@@ -255,10 +255,7 @@ fn unserved_queue_is_fixed_by_readying_agents() {
     desk.raise("queue-unserved:billing", &alarm::queue_unserved("billing"));
     desk.look();
     let text = desk.session.text();
-    assert!(
-        text.contains("billing: 1 waiting and no agents on duty: set agents to ready"),
-        "{text}"
-    );
+    assert!(text.contains("billing: 1 waiting, nobody on duty: set agents ready"), "{text}");
 
     desk.press("7");
     let line = "d  agent ready --queue billing --presence not-ready";

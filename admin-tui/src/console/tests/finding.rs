@@ -147,7 +147,7 @@ fn site_is_found_by_name_and_opened() {
     session.press("/Львів<enter>");
     session.ask(&node);
     let text = session.text();
-    assert!(text.lines().any(|line| line.contains("  city ") && line.contains("Львів")), "{text}");
+    assert!(text.lines().any(|line| line.contains("  site ") && line.contains("Львів")), "{text}");
     session.press("<enter>");
     assert_eq!(session.model.view(), &View::for_object("site", "lviv"));
 }

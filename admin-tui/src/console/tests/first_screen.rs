@@ -546,10 +546,7 @@ fn unserved_queue_sorts_first_and_alarm_counts_contacts() {
     (alarms[0].id, alarms[0].critical) = ("queue-unserved:support".into(), true);
     session.tell(answer);
     let text = session.text();
-    assert!(
-        session.shows("✖ support: 2 waiting and no agents on duty: set agents to ready"),
-        "{text}"
-    );
+    assert!(session.shows("✖ support: 2 waiting, nobody on duty: set agents ready"), "{text}");
     let line = |queue: &str| text.lines().position(|line| line.trim_start().starts_with(queue));
     assert!(line("support") < line("billing"), "{text}");
     assert!(session.shows("✖ 3 ") && !session.shows("NO AGENTS FOR"), "{text}");

@@ -38,7 +38,7 @@ fn subject(act: &Act) -> Cow<'_, str> {
     match act.others.len() {
         0 => Cow::Borrowed(&act.subject),
         others => {
-            let all = tr!("island-agent-count", count = others + 1);
+            let all = tr!("agent-count", count = others + 1);
             act.subject.replacen(&act.about, &all, 1).into()
         }
     }

@@ -506,7 +506,7 @@ fn every_page_warns_of_unstaffed_queue() {
         alarms.any(|alarm| alarm["id"] == "queue-unserved:chats" && alarm["critical"] == true)
     });
     let alarms = centre.world.must(&["alarm", "list"]);
-    assert!(alarms.contains("chats: 1 waiting and no agents on duty"), "{alarms}");
+    assert!(alarms.contains("chats: 1 waiting, nobody on duty"), "{alarms}");
 
     danylo.click("button", "Take contacts");
     danylo.find("button", "Answer");
