@@ -26,7 +26,7 @@ fn decisions(c: &mut Criterion, name: &str, size: Size) {
     group.bench_function("agent for a contact", |b| {
         b.iter(|| {
             for contact in &contacts {
-                black_box(centre.probe_best_agent(*contact)).expect("somebody is free");
+                black_box(centre.probe_best_agent(*contact)).expect("an agent is available");
             }
         });
     });
@@ -34,7 +34,7 @@ fn decisions(c: &mut Criterion, name: &str, size: Size) {
         b.iter(|| {
             for agent in &agents {
                 black_box(centre.probe_best_contact(*agent, Medium::Message))
-                    .expect("somebody waits");
+                    .expect("a contact is waiting");
             }
         });
     });

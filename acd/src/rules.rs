@@ -78,10 +78,10 @@ mod tests {
         let knows = |node, rules| Knows { node: NodeId(node), rules };
         let (old, new, silent) = (knows(1, Some(1)), knows(2, Some(2)), knows(3, None));
         assert_eq!(upgrade(1, &[]), Upgrade::None);
-        assert_eq!(upgrade(1, &[old, silent]), Upgrade::None, "nobody has the new program");
+        assert_eq!(upgrade(1, &[old, silent]), Upgrade::None, "no node runs the new binary");
         let waits = Upgrade::Waits { next: 2, waits_for: vec![old, silent] };
         assert_eq!(upgrade(1, &[silent, new, old]), waits);
         assert_eq!(upgrade(1, &[new, knows(4, Some(3))]), Upgrade::Ready { next: 2 });
-        assert_eq!(upgrade(2, &[new]), Upgrade::None, "it is finished");
+        assert_eq!(upgrade(2, &[new]), Upgrade::None, "the upgrade is finalised");
     }
 }

@@ -494,18 +494,26 @@ mod tests {
                 table.remove(*slot);
             }
             let sum = table.recompute_sum((), &mut digest);
-            assert_eq!(table.sum((), &mut digest), sum, "before the command is over");
+            assert_eq!(
+                table.sum((), &mut digest),
+                sum,
+                "the sum matches before the command completes"
+            );
             let mut told = BTreeMap::new();
             table.drain_changed(|slot, thing| {
                 told.insert(slot, thing.is_some());
             });
             assert_eq!(told.len(), slots.len());
             assert_eq!(told.values().filter(|is_there| **is_there).count(), table.len());
-            assert_eq!(table.sum((), &mut digest), sum, "before anything is hashed");
+            assert_eq!(
+                table.sum((), &mut digest),
+                sum,
+                "the sum matches before anything is hashed"
+            );
             table.hash_oldest((), &mut digest);
             assert_eq!(table.sum((), &mut digest), sum);
             assert!(table.unhashed.len() <= Thing::UNHASHED_MAX);
         }
-        assert!(table.len() > Thing::UNHASHED_MAX, "some were hashed");
+        assert!(table.len() > Thing::UNHASHED_MAX, "some entries were hashed");
     }
 }

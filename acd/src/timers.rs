@@ -360,6 +360,6 @@ mod tests {
             }
         }
         assert!(fired > 1_000, "{fired}");
-        assert!(timers.log.entries.len() <= 100, "an entry a slot at most");
+        assert!(timers.log.entries.len() <= 100, "at most one entry per slot");
     }
 }

@@ -197,7 +197,7 @@ mod tests {
         let [short, long] =
             ["a".repeat(30) + "==", "a".repeat(88)].map(|code| format!("whsec_{code}"));
         for wrong in ["", "whsec_", &text[6..], &text[..37], "whsec_====", &short, &long] {
-            let refused = WebhookSecret::new(wrong).expect_err("it is refused");
+            let refused = WebhookSecret::new(wrong).expect_err("the input is rejected");
             assert!(!format!("{refused}").contains("MfKQ"), "{refused}");
         }
     }

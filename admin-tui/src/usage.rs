@@ -143,7 +143,7 @@ mod tests {
     /// Returns the usage error for `line` in `language`.
     fn printed(language: Language, line: &str) -> String {
         language.within(|| match Cli::try_parse_from(line.split(' ')) {
-            Ok(_) => panic!("{line} is understood"),
+            Ok(_) => panic!("{line} was parsed unexpectedly"),
             Err(error) => text(&error),
         })
     }
@@ -153,7 +153,7 @@ mod tests {
         for line in
             ["quorumcall site drian", "quorumcall site show", "quorumcall queue list -o xml"]
         {
-            let error = Cli::try_parse_from(line.split(' ')).expect_err("a wrong use");
+            let error = Cli::try_parse_from(line.split(' ')).expect_err("a usage error");
             assert_eq!(printed(Language::English, line), error.to_string());
         }
         let words = "only some answer in Markdown\n";

@@ -107,20 +107,20 @@ impl Cluster {
         observers: Observers,
     ) -> Self {
         let node = |(number, site): (u64, &&str)| PlannedNode {
-            site: SiteId::new(site).expect("a proper site"),
+            site: SiteId::new(site).expect("a valid site ID"),
             address: Host::Node(number).address(PORT),
             listen: Host::Node(number).address(PORT),
         };
         let plan = Plan {
-            cluster: Label::new("simulated").expect("a proper name"),
-            admin: PrincipalId::new(ADMIN).expect("a proper principal"),
+            cluster: Label::new("simulated").expect("a valid name"),
+            admin: PrincipalId::new(ADMIN).expect("a valid principal"),
             profile,
             replay: false,
             nodes: (1..).zip(sites).map(node).collect(),
         };
         let mut rng = SmallRng::seed_from_u64(world.seed());
         let founded =
-            NewCluster::from_plan(&plan, validity(), &mut rng).expect("a cluster can be founded");
+            NewCluster::from_plan(&plan, validity(), &mut rng).expect("the cluster bootstraps");
         let mut machines = BTreeMap::new();
         let mut setups = BTreeMap::new();
         for (config, identity) in &founded.nodes {
@@ -128,16 +128,16 @@ impl Cluster {
             let host = Host::Node(node);
             let clock = Arc::new(SimWallClock::new(world, host));
             let held = Credentials::new(identity.clone(), clock);
-            let credentials = held.expect("a node's identity is good");
+            let credentials = held.expect("the node's identity is valid");
             let machine = Machine::new(world, host);
-            let member = founded.founding.member(config.node).expect("a founding member");
+            let member = founded.founding.member(config.node).expect("a bootstrap member");
             let marker = DiskIdentity {
                 cluster: founded.founding.cluster.0,
                 node,
                 incarnation: member.incarnation,
                 site: member.site.as_str().to_owned(),
             };
-            marker.create(&machine.disk).expect("an empty disk takes a marker");
+            marker.create(&machine.disk).expect("the marker is written to an empty disk");
             machines.insert(node, machine);
             let setup = Setup {
                 config: config.clone(),
@@ -153,7 +153,7 @@ impl Cluster {
         }
         if more > 0 {
             let kept = machines[&1].keeper.keep_authority(&founded.authority);
-            kept.expect("memory takes everything");
+            kept.expect("an in-memory write succeeds");
         }
         Self {
             world: world.clone(),
@@ -246,7 +246,9 @@ impl Cluster {
             incarnation,
             site: setup.config.site.to_string(),
         };
-        marker.create(&self.machines[&number].disk).expect("an empty disk takes a marker");
+        marker
+            .create(&self.machines[&number].disk)
+            .expect("the marker is written to an empty disk");
     }
 
     /// Wipes a machine's disk and provisions it again with the same node ID.
@@ -255,7 +257,7 @@ impl Cluster {
         let Machine { disk, log, keeper, .. } = &self.machines[&number];
         disk.wipe();
         log.wipe();
-        keeper.forget_authority().expect("memory forgets everything");
+        keeper.forget_authority().expect("an in-memory delete succeeds");
         let setup = lock(&self.setups)[&number].clone();
         self.mark(number, &setup, incarnation);
     }
@@ -288,13 +290,13 @@ impl Cluster {
         founded
             .authority
             .issue(&key, &subject, validity(), &mut rng)
-            .expect("anybody but a node gets a certificate")
+            .expect("a certificate is issued for any non-node subject")
     }
 
     /// Returns peer connections that act as node `number` from the test host `from`, together with
     /// the member `to`. Used to deliver messages that the node sent earlier.
     pub fn peers_of(&self, number: u64, to: u64, from: Host) -> (Peers<NodeRuntime>, Member) {
-        let marker = DiskIdentity::open(&self.machines[&number].disk).expect("it was synced");
+        let marker = DiskIdentity::open(&self.machines[&number].disk).expect("the data was synced");
         let Setup { credentials, told, .. } = lock(&self.setups)[&number].clone();
         let (member, directory) = (told[&to].clone(), Directory::new(marker, told));
         let connector = Arc::new(self.network.connector(from));
@@ -360,7 +362,7 @@ impl Cluster {
                     lock(&self.running).insert(number, (life, node));
                 }
             }
-            Ok(Err(error)) => panic!("node {number} does not start: {error}"),
+            Ok(Err(error)) => panic!("node {number} failed to start: {error}"),
             Err(_) => self.world.event(format_args!("node {number} crashed while it started")),
         }
     }
@@ -402,7 +404,7 @@ impl Cluster {
         let machine = &self.machines[&number];
         let Machine { disk, log, keeper, islands } = machine;
         let islands = islands.clone().map(|islands| islands as Arc<dyn IslandDirs<SimLog>>);
-        let records = self.records(number).expect("after no fault may records be damaged");
+        let records = self.records(number).expect("no fault may corrupt records");
         let setup = lock(&self.setups)[&number].clone();
         let members = self.known_members(machine, &setup);
         let Setup { mut config, credentials, founding, .. } = setup;

@@ -212,9 +212,12 @@ mod tests {
         let catch = Catch::Fails(Invariant::I5);
         assert!(catch.is_in(&report(None, Some(Invariant::I5))));
         assert!(catch.is_in(&report(Some("a panic"), Some(Invariant::I5))));
-        assert!(!catch.is_in(&report(None, Some(Invariant::I1))), "another invariant");
-        assert!(!catch.is_in(&report(Some("a panic"), None)), "a panic alone");
-        assert!(!catch.is_in(&report(None, None)), "all are unknown");
+        assert!(
+            !catch.is_in(&report(None, Some(Invariant::I1))),
+            "a different invariant does not match"
+        );
+        assert!(!catch.is_in(&report(Some("a panic"), None)), "a panic alone does not match");
+        assert!(!catch.is_in(&report(None, None)), "all verdicts are unknown");
     }
 
     #[test]

@@ -68,7 +68,7 @@ impl SimTransport {
             let host = Host::Client(next);
             let clock = Arc::new(SimWallClock::new(&self.world, host));
             let identity = self.cluster.identity(principal);
-            (host, client_config(&identity, clock).expect("a client's identity is good"))
+            (host, client_config(&identity, clock).expect("the client's identity is valid"))
         });
         client.clone()
     }
@@ -124,7 +124,7 @@ impl SimTransport {
             Some(epoch) => format!("https://{}", proto::island_authority(epoch)),
             None => "https://quorumcall".to_owned(),
         };
-        let origin = origin.parse().expect("a proper address");
+        let origin = origin.parse().expect("a valid address");
         let mut client = CommandsClient::with_origin(self.channel(principal, node), origin);
         let command = |(tag, submission): (u64, &Submission)| Sent {
             tag,

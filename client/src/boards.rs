@@ -109,15 +109,15 @@ mod tests {
 
     async fn echo() -> Channel {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
-        let address = listener.local_addr().expect("an address");
+        let address = listener.local_addr().expect("a valid address");
         let server = Server::builder().add_service(BoardsServer::new(Echo));
         tokio::spawn(server.serve_with_incoming(TcpIncoming::from(listener)));
-        Endpoint::from_shared(format!("http://{address}")).expect("an address").connect_lazy()
+        Endpoint::from_shared(format!("http://{address}")).expect("a valid address").connect_lazy()
     }
 
     #[tokio::test]
     async fn latest_request_wins() {
-        let mut boards = Boards::open(echo().await, rows_from(1)).await.expect("it answers");
+        let mut boards = Boards::open(echo().await, rows_from(1)).await.expect("the peer responds");
         assert_eq!(boards.next().await.expect("an answer").skipped, 1);
         // Nothing is sent between these two calls.
         boards.look_at(rows_from(2));
@@ -125,7 +125,7 @@ mod tests {
         assert_eq!(boards.next().await.expect("an answer").skipped, 3);
         // Cancelling the wait does not lose a response.
         let gave_up = tokio::time::timeout(Duration::from_millis(1), boards.next()).await;
-        assert!(gave_up.is_err(), "nothing was asked for");
+        assert!(gave_up.is_err(), "nothing was requested");
         boards.look_at(rows_from(4));
         assert_eq!(boards.next().await.expect("an answer").skipped, 4);
         boards.look_at(rows_from(LAST));

@@ -179,13 +179,17 @@ mod tests {
         ]);
         assert!(identity(&path).remember(&all));
         assert_eq!(identity(&path).known(), ["kyiv-1:7400", "lviv-1:7400", "kyiv-2:7400"]);
-        assert!(!identity(&path).remember(&all), "it knows them");
+        assert!(!identity(&path).remember(&all), "the nodes are already known");
         // The cluster has moved, or has permanently lost the other nodes.
         assert!(identity(&path).remember(&nodes(&[("lviv", "10.0.0.2:7400")])));
         assert_eq!(identity(&path).known(), ["10.0.0.2:7400"]);
         assert_eq!(identity(&path).nodes(), ["kyiv-1:7400", "10.0.0.2:7400"]);
-        assert_eq!(read(&path, "another"), [""; 0], "another identity lies there now");
-        assert_eq!(fs::read_dir(folder.path()).expect("mine").count(), 2, "nothing is left over");
+        assert_eq!(read(&path, "another"), [""; 0], "the file now holds another identity");
+        assert_eq!(
+            fs::read_dir(folder.path()).expect("mine").count(),
+            2,
+            "no temporary file remains"
+        );
     }
 
     #[test]
@@ -210,6 +214,10 @@ mod tests {
         let identity = identity(&path);
         assert!(identity.remember(&nodes(&[("lviv", "lviv-1:7400")])));
         assert_eq!((identity.known(), read(&path, CLUSTER)), (vec!["lviv-1:7400".into()], vec![]));
-        assert_eq!(fs::read_dir(folder.path()).expect("mine").count(), 2, "nothing is left over");
+        assert_eq!(
+            fs::read_dir(folder.path()).expect("mine").count(),
+            2,
+            "no temporary file remains"
+        );
     }
 }

@@ -282,9 +282,9 @@ mod tests {
         let mut outbox = outbox();
         let tags: Vec<_> = ["a", "b", "c"].map(|name| outbox.ask(name)).into_iter().collect();
         assert_eq!(tags, [Some(1), Some(2), Some(3)]);
-        assert_eq!(outbox.ask("d"), None, "three are enough");
+        assert_eq!(outbox.ask("d"), None, "the limit is three commands");
         assert_eq!([send(&mut outbox, FIRST), send(&mut outbox, FIRST)], [Some(1), Some(2)]);
-        assert_eq!(send(&mut outbox, FIRST), None, "two on their way are enough");
+        assert_eq!(send(&mut outbox, FIRST), None, "at most two commands are in flight");
         outbox.lost(FIRST, "broken");
         assert_eq!(send(&mut outbox, SECOND), Some(1));
         assert!(outbox.answered(FIRST, 1, committed(), Instant::now()).is_none());
@@ -336,7 +336,7 @@ mod tests {
         let [first, second] = ["a", "b"].map(|name| outbox.ask(name).expect("room"));
         assert_eq!(send(&mut outbox, FIRST), Some(first));
         for tag in [first, second] {
-            let (_, _, result) = outbox.give_up(tag).expect("it has no outcome");
+            let (_, _, result) = outbox.give_up(tag).expect("the command has no outcome");
             assert_eq!(matches!(result, Err(ClientError::Unknown { .. })), tag == first);
         }
         assert_eq!(send(&mut outbox, FIRST), None);

@@ -81,7 +81,7 @@ mod tests {
             keep(&refused(&n.to_string()));
             keep(&refused("0"));
         }
-        assert_eq!(error("kept").refusal(), Some(refused("kept")), "each is kept once");
+        assert_eq!(error("kept").refusal(), Some(refused("kept")), "each rejection is stored once");
         keep(&refused("one more"));
         assert_eq!(error("kept").refusal(), without("kept"));
         assert_eq!(ClientError::NoEndpoint.refusal(), None);

@@ -152,7 +152,7 @@ mod tests {
         );
         assert!(compare_state_hashes(&[says(7, "a"), says(7, "b")]).is_some_and(|c| !c.equal));
         let mut halted = says(6, "b");
-        let freshness = halted.freshness.as_mut().expect("it has one");
+        let freshness = halted.freshness.as_mut().expect("the value is present");
         freshness.halted = Some("its state differs".into());
         assert!(compare_state_hashes(&[says(7, "a"), halted]).is_some_and(|c| !c.equal));
         assert_eq!(compare_state_hashes(&[]), None);

@@ -139,7 +139,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn busy_node_keeps_its_call() {
-        let is_there = |place| async move { assert_eq!(place, 0, "nobody else is troubled") };
+        let is_there = |place| async move { assert_eq!(place, 0, "no other node is probed") };
         assert!(
             timeout(MINUTE, first_responsive_alternative(PATIENCE, 3, is_there)).await.is_err()
         );

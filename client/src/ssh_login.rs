@@ -235,7 +235,7 @@ mod tests {
                 line.push(stream.read_u8().await.expect("a line"));
             }
             assert_eq!(line, b"session qs_secret\n");
-            stream.write_all(b"over this session has ended\n").await.expect("it reads");
+            stream.write_all(b"over this session has ended\n").await.expect("the peer is reading");
         });
         let visit = Visit {
             socket,
@@ -251,7 +251,7 @@ mod tests {
         let client = Client::new(&Identity::of_visit(visit), &named, Duration::from_secs(60));
         let ask =
             |channel| async move { reads(channel).get_cluster(GetClusterRequest::default()).await };
-        let error = client.expect("a way").read(ask).await.expect_err("it is over");
+        let error = client.expect("a way").read(ask).await.expect_err("the elevation has ended");
         assert!(matches!(error, ClientError::KeyNotGood { .. }), "{error:?}");
         assert_eq!(error.to_string(), "this session has ended");
     }

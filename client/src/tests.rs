@@ -41,7 +41,7 @@ impl Service<Uri> for Dial {
             return ready(Err(io::ErrorKind::ConnectionRefused.into()));
         };
         let (here, there) = duplex(64 << 10);
-        node.send(there).expect("it serves");
+        node.send(there).expect("the server is running");
         ready(Ok(TokioIo::new(here)))
     }
 }
@@ -106,7 +106,7 @@ async fn not_found_is_reported_promptly_despite_unresponsive_nodes() {
             }
         }
     };
-    let refused = client().read(missing).await.expect_err("nobody knows it");
+    let refused = client().read(missing).await.expect_err("no node has the object");
     assert!(matches!(refused, ClientError::NotFound { .. }), "{refused}");
     assert_eq!(begun.elapsed().as_secs(), BETTER_RESPONSE_TIMEOUT.as_secs());
 }
@@ -175,22 +175,28 @@ async fn outcome_is_known_if_no_node_started_command() {
         status.metadata_mut().insert(proto::NOT_DONE, MetadataValue::from_static("1"));
         Err(status)
     };
-    let error = client().command(not_begun).await.expect_err("nobody does it");
+    let error = client().command(not_begun).await.expect_err("no node executes the command");
     assert!(matches!(error, ClientError::Unavailable { .. }), "{error}");
     let broken = |_| async { Err(Status::unavailable("the connection broke")) };
-    let error = client().command(broken).await.expect_err("nobody does it");
+    let error = client().command(broken).await.expect_err("no node executes the command");
     assert!(matches!(error, ClientError::Unknown { .. }), "{error}");
 }
 
 #[tokio::test(start_paused = true)]
 async fn deferred_command_is_retried_briefly_unless_possibly_applied() {
     let begun = Instant::now();
-    let error = client().command(|_| async { Ok(not_yet()) }).await.expect_err("nobody does it");
+    let error = client()
+        .command(|_| async { Ok(not_yet()) })
+        .await
+        .expect_err("no node executes the command");
     assert!(matches!(error, ClientError::NotYet { .. }), "{error}");
     assert_eq!(begun.elapsed().as_secs(), RETRY_LATER_TIMEOUT.as_secs());
 
     let begun = Instant::now();
-    let error = client().command(after_a_break(|| Ok(not_yet()))).await.expect_err("nobody knows");
+    let error = client()
+        .command(after_a_break(|| Ok(not_yet())))
+        .await
+        .expect_err("the outcome is unknown");
     assert!(matches!(error, ClientError::Unknown { .. }), "{error}");
     assert_eq!(begun.elapsed().as_secs(), client().deadline.as_secs());
 }
@@ -204,7 +210,7 @@ async fn deferred_command_does_not_wait_for_down_node() {
         ready(if number % 3 == 1 { Err(refused()) } else { Ok(not_yet()) })
     };
     let begun = Instant::now();
-    let error = client().command(second_is_down).await.expect_err("nobody does it");
+    let error = client().command(second_is_down).await.expect_err("no node executes the command");
     assert!(matches!(error, ClientError::NotYet { .. }), "{error}");
     assert_eq!(begun.elapsed().as_secs(), RETRY_LATER_TIMEOUT.as_secs());
 }
@@ -256,7 +262,7 @@ async fn call_unknown_to_old_nodes_is_retried_on_upgraded_node() {
     };
     let answer = client().read(second_is_upgraded).await.expect("an answer");
     assert_eq!((answer, asked.replace(0)), (done().into_inner(), 4));
-    let committed = client().command(second_is_upgraded).await.expect("it is done");
+    let committed = client().command(second_is_upgraded).await.expect("the operation succeeds");
     assert_eq!((committed.index, asked.get()), (7, 4));
 }
 
@@ -267,9 +273,9 @@ async fn unimplemented_is_reported_promptly() {
     };
     let begun = Instant::now();
     let all_are_older = |_| async { Err::<Response<api::Answer>, _>(unheard_of()) };
-    let error = client().read(all_are_older).await.expect_err("nobody knows it");
+    let error = client().read(all_are_older).await.expect_err("no node has the object");
     assert!(is_unimplemented(&error), "{error}");
-    let error = client().command(all_are_older).await.expect_err("nobody knows it");
+    let error = client().command(all_are_older).await.expect_err("no node has the object");
     assert!(is_unimplemented(&error), "{error}");
     assert!(begun.elapsed().is_zero());
 
@@ -283,20 +289,22 @@ async fn unimplemented_is_reported_promptly() {
             }
         }
     };
-    let error = client().read(others_are_gone).await.expect_err("nobody knows it");
+    let error = client().read(others_are_gone).await.expect_err("no node has the object");
     assert!(is_unimplemented(&error), "{error}");
     assert_eq!(begun.elapsed().as_secs(), BETTER_RESPONSE_TIMEOUT.as_secs());
 
     asked.set(0);
     let hasty = client().within(BETTER_RESPONSE_TIMEOUT / 2);
-    let error = hasty.read(others_are_gone).await.expect_err("nobody knows it");
+    let error = hasty.read(others_are_gone).await.expect_err("no node has the object");
     assert!(is_unimplemented(&error), "{error}");
 }
 
 #[tokio::test(start_paused = true)]
 async fn unimplemented_does_not_mask_unknown_outcome() {
-    let error =
-        client().command(after_a_break(|| Err(unheard_of()))).await.expect_err("nobody knows");
+    let error = client()
+        .command(after_a_break(|| Err(unheard_of())))
+        .await
+        .expect_err("the outcome is unknown");
     assert!(matches!(error, ClientError::Unknown { .. }), "{error}");
 }
 
@@ -328,9 +336,9 @@ async fn unresponsive_node_delays_one_call_and_is_retried_later() {
     };
     // The first node hangs and the second responds.
     assert!(took().await >= share);
-    assert!(took().await.is_zero(), "the second one was asked first");
+    assert!(took().await.is_zero(), "the second node was queried first");
     tokio::time::advance(Duration::from_secs(60)).await;
-    assert!(took().await >= share, "the first one was asked again");
+    assert!(took().await >= share, "the first node was queried again");
     assert!(took().await.is_zero());
 }
 
@@ -352,8 +360,8 @@ async fn reads_and_commands_fail_over_from_unresponsive_node() {
     client.read(first_is_silent).await.expect("an answer");
     assert_eq!(asked.replace(0), 2);
     let last = client.nodes_to_ask().last().expect("three").0.to_owned();
-    assert_eq!(last, client.nodes[0].0, "the silent one is asked last from now on");
-    let committed = client.command(first_is_silent).await.expect("it is done");
+    assert_eq!(last, client.nodes[0].0, "the unresponsive node is now queried last");
+    let committed = client.command(first_is_silent).await.expect("the operation succeeds");
     assert_eq!((committed.index, asked.get()), (7, 2));
     assert!(begun.elapsed() < Duration::from_secs(1), "{:?}", begun.elapsed());
 }
@@ -372,8 +380,8 @@ async fn unresponsive_nodes_do_not_delay_stale_response() {
             }
         }
     };
-    client.read_fresh(first_is_alone).await.expect("an old answer");
-    assert_eq!(asked.get(), 3, "the others might have had a better one");
+    client.read_fresh(first_is_alone).await.expect("a stale response");
+    assert_eq!(asked.get(), 3, "the other nodes might have had a fresher response");
     assert!(begun.elapsed() < Duration::from_secs(1), "{:?}", begun.elapsed());
 }
 
@@ -397,9 +405,9 @@ async fn cached_nodes_are_tried_when_configured_nodes_fail() {
     assert_eq!(client_of(1).read(first(gone)).await.expect("an answer"), "found");
 
     let missing = || Err(Status::not_found("there is no such queue"));
-    let refused = client_of(1).read(first(missing)).await.expect_err("it was told");
+    let refused = client_of(1).read(first(missing)).await.expect_err("the rejection is returned");
     assert!(matches!(refused, ClientError::NotFound { .. }), "{refused}");
-    assert_eq!(asked.get(), 1, "nobody else needs to be asked");
+    assert_eq!(asked.get(), 1, "no other node is queried");
 
     // A hung configured node leaves some time for the cached nodes.
     asked.set(0);

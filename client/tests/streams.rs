@@ -22,8 +22,8 @@ const PATIENCE: Duration = Duration::from_secs(30);
 
 fn endpoint(node: &FakeNode, site: &str) -> Endpoint {
     let address = node.endpoint();
-    let channel =
-        tonic::transport::Endpoint::from_shared(format!("http://{address}")).expect("an address");
+    let channel = tonic::transport::Endpoint::from_shared(format!("http://{address}"))
+        .expect("a valid address");
     Endpoint { site: site.to_owned(), address, channel: channel.connect_lazy() }
 }
 
@@ -45,7 +45,7 @@ async fn ingress_news<T>(ingress: &mut Ingress, pick: impl Fn(IngressNews) -> Op
             }
         }
     };
-    tokio::time::timeout(PATIENCE, found).await.expect("news in time")
+    tokio::time::timeout(PATIENCE, found).await.expect("an update arrives before the timeout")
 }
 
 async fn desktop_news<T>(desktop: &mut Desktop, pick: impl Fn(DesktopNews) -> Option<T>) -> T {
@@ -56,7 +56,7 @@ async fn desktop_news<T>(desktop: &mut Desktop, pick: impl Fn(DesktopNews) -> Op
             }
         }
     };
-    tokio::time::timeout(PATIENCE, found).await.expect("news in time")
+    tokio::time::timeout(PATIENCE, found).await.expect("an update arrives before the timeout")
 }
 
 /// Waits until the ingress has `wanted` streams.
@@ -449,7 +449,7 @@ async fn ingress_ignores_new_epoch_while_old_one_commits() {
         _ => None,
     });
     assert_eq!(refused.await, 1);
-    assert!(ingress_news(&mut edge, answered).await.1, "the others still decide");
+    assert!(ingress_news(&mut edge, answered).await.1, "the other nodes still have a quorum");
     assert_eq!(edge.epoch(), Some(1));
     // The old quorum becomes permanently unreachable.
     nodes[1].be_cut_off(true);
@@ -487,7 +487,7 @@ async fn ingress_carries_contacts_and_commands_to_island_and_back() {
     assert_eq!(ingress_news(&mut edge, answered).await, (tag, true));
     assert_eq!((edge.epoch(), island.connected("a")), (Some(7), Some(7)));
     island.tell(20, about());
-    assert_eq!(ingress_news(&mut edge, happened).await, 20, "its log is shorter");
+    assert_eq!(ingress_news(&mut edge, happened).await, 20, "the node's log is shorter");
 
     cluster.revive();
     edge.go_over(of(&cluster));

@@ -482,9 +482,12 @@ mod tests {
             let work = api::agent_status::AgentWork { contact, stage, ..Default::default() };
             has_call(&[work], "pbx2-1.0")
         };
-        assert!(knows("pbx2-1.0", "accepted"), "her phone rings for it");
-        assert!(knows("pbx2-9.0", "connected"), "she was consulted about them before");
-        assert!(!knows("pbx3-2.0", "offered"), "it has forgotten the first one");
+        assert!(knows("pbx2-1.0", "accepted"), "the agent's phone is ringing for the contact");
+        assert!(
+            knows("pbx2-9.0", "connected"),
+            "the agent was consulted about the customer earlier"
+        );
+        assert!(!knows("pbx3-2.0", "offered"), "the first contact is forgotten");
         assert!(!has_call(&[], "pbx2-1.0"));
     }
 
@@ -517,11 +520,11 @@ mod tests {
         assert_eq!(owner(&phones, "201", Some("lviv")).as_deref(), Some("lena"));
         assert_eq!(owner(&phones, "301", Some("kyiv")), None);
         assert_eq!(owner(&phones, "301", None).as_deref(), Some("ira"));
-        assert_eq!(owner(&phones, "201", None), None, "two people have it");
+        assert_eq!(owner(&phones, "201", None), None, "two agents share the phone");
         // The same applies to a transfer target.
         assert_eq!(other_site(&phones, "301", "kyiv"), Some("lviv"));
         assert_eq!(other_site(&phones, "201", "kyiv"), Some("lviv"));
-        assert_eq!(other_site(&phones, "201", "odesa"), None, "two cities have it");
+        assert_eq!(other_site(&phones, "201", "odesa"), None, "two sites have the same phone name");
         assert_eq!(other_site(&phones, "301", "lviv"), None);
     }
 }

@@ -144,7 +144,7 @@ mod tests {
     fn ringing_channel_does_not_count_as_call() {
         let mut elsewhere = Elsewhere::default();
         elsewhere.see("1", "anna");
-        assert_eq!(elsewhere.busy_phone_on("1"), None, "it may be a duty key");
+        assert_eq!(elsewhere.busy_phone_on("1"), None, "the channel may be a feature code call");
         elsewhere.set_ringing("1", true);
         elsewhere.lasts("1");
         assert_eq!(elsewhere.busy_phone_on("1"), None);
@@ -163,9 +163,9 @@ mod tests {
             elsewhere.is_with(line, agent);
         }
         elsewhere.see("4", "provider");
-        assert_eq!(elsewhere.talks_by("1"), None, "she has another one");
+        assert_eq!(elsewhere.talks_by("1"), None, "the agent has another channel");
         elsewhere.over("1");
         assert_eq!(elsewhere.talks_by("3"), Some("anna"));
-        assert_eq!(elsewhere.talks_by("4"), None, "nobody is known to talk there");
+        assert_eq!(elsewhere.talks_by("4"), None, "no agent is known on that channel");
     }
 }

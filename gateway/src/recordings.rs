@@ -305,7 +305,8 @@ mod tests {
         let mut copied: Vec<_> = files(&copies).into_iter().map(|file| file.name).collect();
         copied.sort();
         assert_eq!(copied, ["2026-12-20/a-2@sales", "2026-12-21/b-1@support"]);
-        fs::remove_file(own.join("2026-12-20/a-1@support.wav")).expect("Asterisk does");
+        fs::remove_file(own.join("2026-12-20/a-1@support.wav"))
+            .expect("the file is deleted, as Asterisk would do");
         // A copy has the same age as its original, so both expire together.
         let keep = Keep::from([("sales".to_owned(), day)]);
         assert!(recordings.review(&keep).contains(&"2026-12-20/a-2@sales".to_owned()));
@@ -313,7 +314,7 @@ mod tests {
         recordings.copy("2026-12-21/goes-on-1@support");
         assert_eq!(files(&copies).len(), 2);
         recordings.copy("../own/2026-12-20/a-2@sales");
-        assert_eq!(files(&copies).len(), 2, "nothing outside is touched");
+        assert_eq!(files(&copies).len(), 2, "files outside the directory are untouched");
     }
 
     #[test]

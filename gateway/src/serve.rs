@@ -156,7 +156,7 @@ mod tests {
             Err(GatewayError::Http { why: "the port is taken".to_owned() })
         };
         let kept = timeout(Duration::from_secs(60), supervise_service("HTTP", fails_twice));
-        assert!(kept.await.is_err(), "it is served");
+        assert!(kept.await.is_err(), "the connection is still being served");
         assert_eq!((failures.get(), begun.elapsed().as_secs()), (2, 60));
     }
 

@@ -40,7 +40,7 @@ fn web_app_scripts_pass_their_tests() {
     let tests: Vec<PathBuf> =
         files.filter(|file| file.to_string_lossy().ends_with(".test.js")).collect();
     assert!(!tests.is_empty(), "there are tests");
-    let ran = Command::new("node").arg("--test").args(tests).output().expect("it is there");
+    let ran = Command::new("node").arg("--test").args(tests).output().expect("the entry exists");
     let (said, errors) =
         (String::from_utf8_lossy(&ran.stdout), String::from_utf8_lossy(&ran.stderr));
     assert!(ran.status.success(), "{said}\n{errors}");

@@ -170,7 +170,7 @@ mod tests {
         let kyiv: Zone = "Europe/Kyiv".parse().expect("a time zone");
         // From Wednesday 2026-10-21 to Tuesday 2026-10-27. Clocks go back on the Sunday in between.
         let (wednesday, tuesday) = (LogTime(1_792_584_000_000), LogTime(1_793_095_200_000));
-        let weeks = week_starts(&kyiv, &(wednesday..tuesday)).expect("they have dates");
+        let weeks = week_starts(&kyiv, &(wednesday..tuesday)).expect("the dates are in range");
         let (hour, first) = (Millis::hours(1).0, 1_792_357_200_000);
         let starts = [0, 7 * 24 + 1, 14 * 24 + 1].map(|hours| LogTime(first + hours * hour));
         assert_eq!(weeks, starts);
@@ -196,7 +196,7 @@ mod tests {
             let after = |minutes| LogTime(midnight).plus(Millis::minutes(minutes));
             let starts = part_starts(&zone, &(after(0)..after(1_860)), Millis::minutes(length));
             assert_eq!(
-                starts.expect("they have dates")[..6],
+                starts.expect("the dates are in range")[..6],
                 minutes.map(after),
                 "{zone} {length}"
             );
@@ -209,7 +209,8 @@ mod tests {
         // From 3:00 to 5:00 on 2026-10-25.
         let three = LogTime(1_792_886_400_000);
         let time = three..three.plus(Millis::hours(3));
-        let starts = part_starts(&kyiv, &time, Millis::minutes(45)).expect("they have dates");
+        let starts =
+            part_starts(&kyiv, &time, Millis::minutes(45)).expect("the dates are in range");
         let minutes = starts.iter().filter(|start| time.contains(*start));
         let minutes: Vec<_> = minutes.map(|start| start.since(three).0 / 60_000).collect();
         assert_eq!(minutes, [0, 45, 60, 105, 150]);

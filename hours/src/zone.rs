@@ -247,7 +247,7 @@ mod tests {
         let kyiv = zone("Europe/Kyiv");
         let next = |now: &str, hour, minute| {
             let time = Time::new(hour, minute, 0, 0).expect("a time");
-            kyiv.next(at(now), time).expect("log time can say it")
+            kyiv.next(at(now), time).expect("the instant is representable as log time")
         };
         assert_eq!(next("2026-12-24T10:42:00+02:00", 18, 0), at("2026-12-24T18:00:00+02:00"));
         assert_eq!(next("2026-12-24T18:00:00+02:00", 18, 0), at("2026-12-25T18:00:00+02:00"));

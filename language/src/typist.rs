@@ -75,6 +75,6 @@ mod tests {
         assert!(has_input(&reader, PROMPT_TIMEOUT_S));
         let (reader, writer) = io::pipe().expect("a pipe");
         drop(writer);
-        assert!(has_input(&reader, PROMPT_TIMEOUT_S), "the end of the input is an answer, too");
+        assert!(has_input(&reader, PROMPT_TIMEOUT_S), "end of input counts as input");
     }
 }

@@ -103,8 +103,8 @@ fn main() {
     let leader = bed::leader(&nodes);
     // The other clients are at the first site.
     let mut followers = nodes[1..].iter().filter(|node| node.node.number() != leader.node.number());
-    let node = followers.next().expect("two nodes, of which one leads at most");
-    let id = SiteId::new(SITES[node.node.number() as usize - 1]).expect("a proper site");
+    let node = followers.next().expect("at most one of two nodes is the leader");
+    let id = SiteId::new(SITES[node.node.number() as usize - 1]).expect("a valid site ID");
     let city = City { bed: &bed, id, node, leader };
     let (times, story) = runtime.block_on(async {
         city.prepare().await;
@@ -115,16 +115,16 @@ fn main() {
 }
 
 fn queue() -> QueueId {
-    QueueId::new(QUEUE).expect("a proper id")
+    QueueId::new(QUEUE).expect("a valid ID")
 }
 
 fn agents() -> impl Iterator<Item = AgentId> {
-    (0..AGENTS).map(|number| AgentId::new(&format!("phone{number}")).expect("a proper id"))
+    (0..AGENTS).map(|number| AgentId::new(&format!("phone{number}")).expect("a valid ID"))
 }
 
 fn calls() -> impl Iterator<Item = ContactId> {
     let id = |number: usize| format!("0193b2f0-1c3e-7a44-9c1e-{number:012}");
-    (0..CALLS).map(move |number| ContactId::new(&id(number)).expect("a proper id"))
+    (0..CALLS).map(move |number| ContactId::new(&id(number)).expect("a valid ID"))
 }
 
 fn by_admin(command: impl Into<Command>) -> Submission {
@@ -139,7 +139,7 @@ fn by_connector(command: impl Into<Command>) -> Submission {
 async fn until(what: &str, at: &Running, is_so: impl Fn(&Centre) -> bool) {
     let begin = Instant::now();
     while !is_so(at.node.state().view().centre()) {
-        assert!(begin.elapsed() < PATIENCE, "never: {what}");
+        assert!(begin.elapsed() < PATIENCE, "timed out: {what}");
         tokio::time::sleep(LOOK_EVERY).await;
     }
 }
@@ -189,7 +189,7 @@ impl City<'_> {
         };
         let agent = |id: AgentId| {
             let name = label(id.as_str());
-            let grade = Grade::new(1).expect("a proper grade");
+            let grade = Grade::new(1).expect("a valid grade");
             let config = AgentConfig {
                 queues: vec![Assignment { queue: queue(), grade }],
                 ..AgentConfig::new(id, name, self.id.clone())
@@ -234,7 +234,7 @@ impl City<'_> {
         let islands = IslandsClient::with_origin(self.line(), origin());
         let begin = async || islands.clone().begin(api::BeginIslandRequest::default()).await;
         let (status, island_took) = agreed(begin).await;
-        let epoch = status.island.expect("an island").epoch;
+        let epoch = status.island.expect("the state is in island mode").epoch;
         self.serve(epoch).await;
         until("the others count it as lost", self.leader, |centre| {
             centre.site(&self.id).is_some_and(|site| site.state == SiteState::Lost)
@@ -248,16 +248,16 @@ impl City<'_> {
         agreed(async || islands.clone().end(end.clone()).await).await;
         let given_back = Instant::now();
         let view = self.node.node.state().view();
-        let given = view.centre().given_back_by(epoch).expect("an island");
+        let given = view.centre().given_back_by(epoch).expect("the state is in island mode");
         let expected = (ANSWERED as u32, (CALLS - ANSWERED) as u32);
-        assert_eq!((given.closed, given.live), expected, "each call is over, or goes on");
+        assert_eq!((given.closed, given.live), expected, "each call is either closed or live");
         Story { began, cut, island_took, back, given_back }
     }
 
     /// Attaches the connector to the island with its calls, and has agents answer some of them.
     async fn serve(&self, epoch: u64) {
         let island = format!("https://{}", proto::island_authority(epoch));
-        let island: hyper::Uri = island.parse().expect("a proper address");
+        let island: hyper::Uri = island.parse().expect("a valid address");
         let line = self.line();
         let mut reads = ReadsClient::with_origin(line.clone(), island.clone());
         let mut connector = Client::open(line, island).await;
@@ -283,7 +283,7 @@ impl City<'_> {
             let page = reads.list_contacts(request).await.expect("contacts").into_inner();
             assert_eq!(page.contacts.len(), AGENTS, "each agent is offered a call");
             let talk = page.contacts.into_iter().flat_map(|offered| {
-                let contact = ContactId::new(&offered.id).expect("a proper id");
+                let contact = ContactId::new(&offered.id).expect("a valid ID");
                 let token = OfferToken(offered.with.expect("an agent").token);
                 [
                     by_connector(WorkCommand::Accept { contact: contact.clone(), token }),

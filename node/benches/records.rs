@@ -57,15 +57,15 @@ fn scattered(n: u64) -> u64 {
 fn contact_id(n: u64) -> ContactId {
     let (a, b) = (scattered(n), scattered(n + (1 << 40)));
     let id = format!("{:08x}-{:04x}-4{:03x}-9c1d-{b:012x}", a >> 16, a & 0xffff, n & 0xfff);
-    ContactId::new(&id).expect("a proper id")
+    ContactId::new(&id).expect("a valid ID")
 }
 
 fn agent_id(n: u64) -> AgentId {
-    AgentId::new(&format!("agent{}", scattered(n) % AGENTS)).expect("a proper id")
+    AgentId::new(&format!("agent{}", scattered(n) % AGENTS)).expect("a valid ID")
 }
 
 fn queue_id(n: u64) -> QueueId {
-    QueueId::new(&format!("queue{}", scattered(n) % QUEUES)).expect("a proper id")
+    QueueId::new(&format!("queue{}", scattered(n) % QUEUES)).expect("a valid ID")
 }
 
 fn customer(n: u64) -> String {
@@ -86,7 +86,7 @@ fn attributes(n: u64) -> Attributes {
 
 /// Returns a history in which one agent answers and transfers the contact, and another answers it.
 fn way(n: u64) -> Vec<Moment> {
-    let site = SiteId::new("kyiv").expect("a proper id");
+    let site = SiteId::new("kyiv").expect("a valid ID");
     let offered = |n| Happened::Offered { agent: agent_id(n), site: site.clone() };
     let all = [
         (0, Happened::Enqueued(queue_id(n + 1))),
@@ -104,7 +104,7 @@ fn way(n: u64) -> Vec<Moment> {
 
 fn record(n: u64) -> LoggedRecord {
     let at = LogTime(1_790_000_000_000 + n * EVERY_MS);
-    let site = SiteId::new("kyiv").expect("a proper id");
+    let site = SiteId::new("kyiv").expect("a valid ID");
     let (within, short_abandon) = (Millis(20_000), Millis(5_000));
     let target = ServiceTarget { percent: 80, within, short_abandon };
     let record = ContactRecord {
@@ -112,7 +112,7 @@ fn record(n: u64) -> LoggedRecord {
         seq: Seq(9 * n),
         channel: Channel::Voice,
         priority: Priority::default(),
-        ingress: PrincipalId::new("sip-kyiv").expect("a proper id"),
+        ingress: PrincipalId::new("sip-kyiv").expect("a valid ID"),
         site: site.clone(),
         queue: queue_id(n),
         agent: Some(agent_id(n)),
@@ -146,11 +146,11 @@ fn record(n: u64) -> LoggedRecord {
 fn open(folder: &Path) -> RecordStore {
     let disk = RealDisk::new(folder);
     let index = SortedIndex::open(disk.clone()).expect("an index");
-    RecordStore::open(Arc::new(disk), Box::new(index)).expect("good records")
+    RecordStore::open(Arc::new(disk), Box::new(index)).expect("valid records")
 }
 
 fn tend(store: &RecordStore) {
-    while store.tend().expect("room on the disk") {}
+    while store.tend().expect("the disk has free space") {}
 }
 
 fn files(folder: &Path) -> Vec<PathBuf> {
@@ -170,7 +170,7 @@ fn main() {
     let records = std::env::args().find_map(|n| n.parse().ok()).unwrap_or(RECORDS);
     let root = std::env::var_os("QUORUMCALL_BENCH_DIR").map(PathBuf::from);
     let root = root.unwrap_or_else(std::env::temp_dir);
-    let folder = tempfile::tempdir_in(root).expect("a folder can be made");
+    let folder = tempfile::tempdir_in(root).expect("a directory can be created");
     let folder = folder.path();
     machine::say_disk(folder);
 
@@ -181,7 +181,7 @@ fn main() {
         let end = records.min(first + RECORDS_PER_SEGMENT);
         let segment = (first..end).map(record).collect();
         let begin = Instant::now();
-        store.write_segment(3 * first..=3 * end - 1, segment).expect("room on the disk");
+        store.write_segment(3 * first..=3 * end - 1, segment).expect("the disk has free space");
         writing += begin.elapsed();
         tend(&store);
     }

@@ -63,7 +63,7 @@ fn main() {
     node.stop();
 
     let begin = Instant::now();
-    let admin = PrincipalId::new(ADMIN).expect("a proper principal");
+    let admin = PrincipalId::new(ADMIN).expect("a valid principal");
     let played = runtime.block_on(play(&data, &Plan { admin, contacts, days: DAYS, seed: 1 }));
     let each = |folder: &str| machine::bytes_under(&data.join(folder)) as f64 / contacts as f64;
     println!(
@@ -171,10 +171,10 @@ fn main() {
 fn say_counters(data: &Path) {
     let disk = RealDisk::new(data);
     let index = SortedIndex::open(disk.clone()).expect("an index");
-    let records = RecordStore::open(Arc::new(disk), Box::new(index)).expect("good records");
+    let records = RecordStore::open(Arc::new(disk), Box::new(index)).expect("valid records");
     let end = LogTime(u64::MAX);
     let expiry = Expiry { contacts: end, audit: end, ..Expiry::default() };
-    while records.expire(expiry, Unrecorded::default).expect("room on the disk") {}
+    while records.expire(expiry, Unrecorded::default).expect("the disk has free space") {}
 
     // Index 0 is for queues and sites, and index 1 for agents.
     let (mut bytes, mut rows) = ([0; 2], [BTreeSet::new(), BTreeSet::new()]);
@@ -191,7 +191,7 @@ fn say_counters(data: &Path) {
         bytes[kind] += encode_record(&logged.record).len();
         ControlFlow::Continue(())
     });
-    visited.expect("good records");
+    visited.expect("valid records");
     let each = |kind: usize| bytes[kind] as f64 / rows[kind].len() as f64;
     println!(
         "counters and states of agents: {:.0} B for each of {} quarters of an hour of an agent, \

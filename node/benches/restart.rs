@@ -45,13 +45,13 @@ struct Seen {
 
 impl Observer for Watcher {
     fn applied(&self, entry: Applied<'_>) {
-        let mut seen = self.0.lock().expect("nobody panics with it");
+        let mut seen = self.0.lock().expect("the lock is not poisoned");
         seen.applied = Some(Instant::now());
         seen.commands += entry.submissions.len();
     }
 
     fn restored(&self, _: Option<LogId>, _: u128) {
-        self.0.lock().expect("nobody panics with it").restored = Some(Instant::now());
+        self.0.lock().expect("the lock is not poisoned").restored = Some(Instant::now());
     }
 }
 
@@ -165,7 +165,7 @@ fn restarts(bed: &Bed, runtime: &tokio::runtime::Runtime, maker: &mut Maker, wha
 
 fn restart(bed: &Bed, runtime: &tokio::runtime::Runtime, maker: &mut Maker) -> Start {
     let begin = Instant::now();
-    FileLog::<bed::Tokio>::verify(&bed.data(1)).expect("a good log");
+    FileLog::<bed::Tokio>::verify(&bed.data(1)).expect("a valid log");
     let check = begin.elapsed();
 
     let watcher = Arc::new(Watcher::default());
@@ -173,7 +173,7 @@ fn restart(bed: &Bed, runtime: &tokio::runtime::Runtime, maker: &mut Maker) -> S
     let running = bed.start(1, Some(watcher.clone()));
     let started = Instant::now();
     // Sample as early as possible, before the node writes entries of its own.
-    let seen = std::mem::take(&mut *watcher.0.lock().expect("nobody panics with it"));
+    let seen = std::mem::take(&mut *watcher.0.lock().expect("the lock is not poisoned"));
     let (contact, enqueue) = maker.enqueue(Half::Free);
     runtime.block_on(async {
         while !matches!(running.node.call(&enqueue).await, node::submit::Answer::Committed { .. }) {

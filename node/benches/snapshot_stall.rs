@@ -39,12 +39,12 @@ struct Watcher(Mutex<(Option<Instant>, Times)>);
 
 impl Observer for Watcher {
     fn applying(&self, _: LogId) {
-        self.0.lock().expect("nobody panics with it").0 = Some(Instant::now());
+        self.0.lock().expect("the lock is not poisoned").0 = Some(Instant::now());
     }
 
     fn applied(&self, _: Applied<'_>) {
         let now = Instant::now();
-        let mut watcher = self.0.lock().expect("nobody panics with it");
+        let mut watcher = self.0.lock().expect("the lock is not poisoned");
         if let Some(since) = watcher.0.take() {
             watcher.1.push((now, now - since));
         }
@@ -70,10 +70,10 @@ fn main() {
         fill(&node, &mut maker, DESIGN, 1).await;
         // Warm up with the state's first snapshot.
         node.snapshot().await;
-        watcher.0.lock().expect("nobody panics with it").1.clear();
+        watcher.0.lock().expect("the lock is not poisoned").1.clear();
         let begin = Instant::now();
         let (latencies, writing) = steadily(&node, &mut maker, rate, snapshots(&node)).await;
-        let applies = std::mem::take(&mut watcher.0.lock().expect("nobody panics with it").1);
+        let applies = std::mem::take(&mut watcher.0.lock().expect("the lock is not poisoned").1);
         let took: Duration = writing.iter().map(|(from, to)| *to - *from).sum();
         println!(
             "{rate} commands/s, {} entries in {:.1?}; {} snapshots, each written in {:.0?}",

@@ -68,7 +68,7 @@ mod tests {
         assert!(check.on_append(None), "appends with the flag trigger no request");
 
         assert!(poll!(&mut polling).is_pending());
-        assert!(!check.on_append(None), "the leader refused the read index");
+        assert!(!check.on_append(None), "the leader rejected the read index");
 
         is_granted.store(true, Ordering::Relaxed);
         tokio::time::advance(2 * CHECK_INTERVAL).await;

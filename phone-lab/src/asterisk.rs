@@ -337,7 +337,7 @@ impl Asterisk {
     ///
     /// Panics if Asterisk fails to boot.
     pub fn start_again(&mut self) {
-        assert!(self.process.is_none(), "{} runs", self.config.name);
+        assert!(self.process.is_none(), "{} is already running", self.config.name);
         let console =
             File::create(self.folder.path().join("log/console")).expect("a file for the console");
         let socket = self.folder.path().join("run/asterisk.ctl");
@@ -351,7 +351,7 @@ impl Asterisk {
             let ended = self.process.as_mut().and_then(|process| process.try_wait().ok().flatten());
             assert!(
                 ended.is_none() && began.elapsed() < BOOT_TIMEOUT,
-                "{} does not boot: {ended:?}",
+                "{} failed to boot: {ended:?}",
                 self.config.name
             );
             thread::sleep(POLL_INTERVAL);
@@ -379,7 +379,8 @@ impl Asterisk {
         );
         let program = folder.join("asterisk");
         fs::write(&program, text).expect("the cache is writable");
-        fs::set_permissions(&program, Permissions::from_mode(0o755)).expect("it is ours");
+        fs::set_permissions(&program, Permissions::from_mode(0o755))
+            .expect("the test owns the resource");
         folder
     }
 
@@ -417,7 +418,7 @@ impl Asterisk {
             answers = 0;
             assert!(
                 began.elapsed() < BOOT_TIMEOUT,
-                "{} does not reach {name}:\n{contacts}",
+                "{} cannot reach {name}:\n{contacts}",
                 self.config.name
             );
             self.cli(&format!("pjsip qualify {name}"));
@@ -448,7 +449,7 @@ impl Asterisk {
         while !fs::read_to_string(self.folder.path().join("log/full"))
             .is_ok_and(|log| log.contains(text))
         {
-            assert!(began.elapsed() < BOOT_TIMEOUT, "{} does not log {text}", self.config.name);
+            assert!(began.elapsed() < BOOT_TIMEOUT, "{} did not log {text}", self.config.name);
             thread::sleep(POLL_INTERVAL);
         }
     }
@@ -474,7 +475,7 @@ impl Asterisk {
         if let Some(process) = &self.process {
             let sent =
                 Command::new("kill").args(["-s", signal, &process.id().to_string()]).status();
-            assert!(sent.is_ok_and(|status| status.success()), "no signal {signal}");
+            assert!(sent.is_ok_and(|status| status.success()), "failed to send signal {signal}");
         }
     }
 

@@ -57,7 +57,7 @@ fn tones(voice: usize) -> Tones {
         }
         pair -= higher;
     }
-    panic!("there are no more voices: let some calls share theirs");
+    panic!("out of distinct voices: share voices between calls");
 }
 
 /// Returns one packet of the voice `name`.
@@ -177,7 +177,7 @@ impl Stream {
     /// Queues DTMF digits, each lasting `down` packets.
     pub fn press(&mut self, keys: &str, down: u16) {
         let code =
-            |key| DTMF_DIGITS.iter().position(|&known| known == key).expect("a key of a phone");
+            |key| DTMF_DIGITS.iter().position(|&known| known == key).expect("a valid DTMF digit");
         self.to_press.extend(keys.bytes().map(|key| (code(key) as u8, down)));
     }
 

@@ -73,7 +73,7 @@ pub(crate) struct State {
 
 impl State {
     pub fn line(&mut self, id: &str) -> &mut Line {
-        self.lines.get_mut(id).expect("a phone that was switched off and on knows no earlier calls")
+        self.lines.get_mut(id).expect("the call is known (a restarted phone forgets earlier calls)")
     }
 
     /// Returns a call's stream, if it has one.
@@ -205,7 +205,9 @@ impl Device {
         let log: Vec<_> = state.log.iter().rev().cloned().collect();
         let (name, log) = (&self.name, log.join("\n"));
         panic!(
-            "{at}: waited in vain until {name}'s phone {what}. It hears {hears:?}. Its last messages:\n{log}"
+            "{at}: timed out waiting until {name}'s phone {what}. Audio received: {hears:?}. \
+             Last messages:\n\
+             {log}"
         );
     }
 

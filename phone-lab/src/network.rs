@@ -76,7 +76,7 @@ fn nft(rules: &str) {
     let devices = fs::read_to_string("/proc/self/net/dev").expect("Linux");
     let devices: Vec<_> =
         devices.lines().filter_map(|line| Some(line.split_once(':')?.0.trim())).collect();
-    assert_eq!(devices, ["lo"], "only a network for tests is changed");
+    assert_eq!(devices, ["lo"], "only a test network may be modified");
     let done = Command::new("nft").arg(rules).output().expect("nft (Debian's nftables)");
     assert!(done.status.success(), "{}", String::from_utf8_lossy(&done.stderr));
 }
@@ -112,16 +112,16 @@ pub fn alone<F: AsyncFnOnce()>(test: F) {
     let closure = type_name::<F>();
     let name = closure.split_once("::").map_or(closure, |(_, name)| name);
     let name = name.split("::{{").next().unwrap_or(name);
-    let program = env::current_exe().expect("this program");
+    let program = env::current_exe().expect("the current executable's path");
     let run = command(program)
         .args([name, "--exact", "--include-ignored", "--nocapture"])
         .env(IN_NAMESPACE_ENV, "1")
         .output()
-        .expect("it could be started a moment ago");
+        .expect("the binary started a moment ago");
     let (said, errors) =
         (String::from_utf8_lossy(&run.stdout), String::from_utf8_lossy(&run.stderr));
     print!("{said}");
     eprint!("{errors}");
-    assert!(run.status.success(), "{name} failed in its network: see above");
-    assert!(said.contains(" 1 passed"), "{name} is no test of this program");
+    assert!(run.status.success(), "{name} failed in its network namespace: see above");
+    assert!(said.contains(" 1 passed"), "{name} is not a test in this binary");
 }

@@ -370,18 +370,18 @@ impl Call {
 
     /// Sends DTMF digits (RFC 4733), each for 100 ms.
     pub fn press(&self, keys: &str) {
-        self.device.state().stream(&self.id).expect("a call with sound").press(keys, 5);
+        self.device.state().stream(&self.id).expect("the call has an audio stream").press(keys, 5);
     }
 
     /// Sends DTMF digits for only 40 ms each. Asterisk lengthens such digits before forwarding
     /// them.
     pub fn send_short_dtmf(&self, keys: &str) {
-        self.device.state().stream(&self.id).expect("a call with sound").press(keys, 2);
+        self.device.state().stream(&self.id).expect("the call has an audio stream").press(keys, 2);
     }
 
     /// Mutes or unmutes the microphone, without signalling the peer.
     pub fn mute(&self, mute: bool) {
-        self.device.state().stream(&self.id).expect("a call with sound").mute = mute;
+        self.device.state().stream(&self.id).expect("the call has an audio stream").mute = mute;
     }
 
     /// Blind-transfers the peer to `number` and returns the response code: 202 if Asterisk accepts

@@ -79,10 +79,10 @@ fn methods(files: &FileDescriptorSet) -> String {
 fn generated_code_matches_proto_files() {
     let kept = PathBuf::from("src/generated");
     if env::var_os("UPDATE_PROTO").is_some() {
-        return generate(&kept).expect("proper .proto files");
+        return generate(&kept).expect("valid .proto files");
     }
     let fresh = tempfile::tempdir().expect("a folder");
-    generate(fresh.path()).expect("proper .proto files");
+    generate(fresh.path()).expect("valid .proto files");
     let names = |folder: &Path| {
         let entries = fs::read_dir(folder).expect("a folder");
         let mut names: Vec<_> = entries.map(|entry| entry.expect("a file").file_name()).collect();

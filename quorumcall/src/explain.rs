@@ -153,7 +153,10 @@ mod tests {
         assert!(told.ends_with("  quorumcall site return lviv\n"), "{told}");
         // An alarm kind without an object, as accepted by `:explain`.
         assert!(super::told("site-lost").contains("quorumcall site show SITE"));
-        assert!(errors::all().all(|entry| Advice::on(entry.code).is_none()), "a code is a code");
+        assert!(
+            errors::all().all(|entry| Advice::on(entry.code).is_none()),
+            "no error code is mistaken for an alarm"
+        );
     }
 
     #[test]

@@ -132,7 +132,7 @@ mod tests {
         let found = read(&certificate(USER_CERT_TYPE)).expect("a certificate");
         assert_eq!(found.name, "olena");
         assert!(found.authority.starts_with("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI"));
-        assert_eq!(read(&certificate(2)), None, "that of a machine");
+        assert_eq!(read(&certificate(2)), None, "a host certificate is rejected");
     }
 
     /// A certificate for a hardware key, generated with

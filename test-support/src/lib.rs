@@ -33,7 +33,7 @@ pub const MORNING: u64 = 1_795_420_800_000;
 ///
 /// Panics if `id` is invalid.
 pub fn principal(id: &str) -> PrincipalId {
-    PrincipalId::new(id).expect("a proper id")
+    PrincipalId::new(id).expect("a valid ID")
 }
 
 /// Parses a label.
@@ -42,7 +42,7 @@ pub fn principal(id: &str) -> PrincipalId {
 ///
 /// Panics if `text` is invalid.
 pub fn label(text: &str) -> Label {
-    Label::new(text).expect("a proper text")
+    Label::new(text).expect("a valid text")
 }
 
 /// Sleeps with exponential backoff, for tests that start a process on each poll. The delay is a
@@ -58,9 +58,9 @@ pub fn back_off(begun: Instant) {
 ///
 /// Panics if there is no home directory.
 pub fn cache() -> PathBuf {
-    let cache = env::var_os("XDG_CACHE_HOME")
-        .map(PathBuf::from)
-        .unwrap_or_else(|| Path::new(&env::var_os("HOME").expect("a home folder")).join(".cache"));
+    let cache = env::var_os("XDG_CACHE_HOME").map(PathBuf::from).unwrap_or_else(|| {
+        Path::new(&env::var_os("HOME").expect("a home directory")).join(".cache")
+    });
     cache.join("quorumcall")
 }
 
@@ -98,7 +98,7 @@ pub const CALL_LOG: &str = include_str!("../calls.tsv");
 /// Panics if that file cannot be read.
 pub fn any_call_log() -> Vec<u8> {
     match env::var_os("QUORUMCALL_CALLS") {
-        Some(path) => fs::read(path).expect("the file that QUORUMCALL_CALLS names"),
+        Some(path) => fs::read(path).expect("the file named by QUORUMCALL_CALLS is readable"),
         None => CALL_LOG.into(),
     }
 }
@@ -117,10 +117,10 @@ mod tests {
 
     /// Runs the test above as `cargo test` does.
     fn run(ci: Option<&str>) -> Output {
-        let mut tests = Command::new(env::current_exe().expect("this program"));
+        let mut tests = Command::new(env::current_exe().expect("the current executable's path"));
         tests.args(["--exact", "tests::what_needs_a_program", "--ignored", "--test-threads=2"]);
         tests.env_remove("CI").env_remove("RUST_TEST_NOCAPTURE").envs(ci.map(|ci| ("CI", ci)));
-        tests.output().expect("it starts")
+        tests.output().expect("the process starts")
     }
 
     #[test]

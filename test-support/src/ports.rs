@@ -50,7 +50,7 @@ mod tests {
     fn allocated_ports_are_distinct_and_free() {
         let host = Ipv4Addr::LOCALHOST;
         let first = address(host);
-        let _taken = TcpListener::bind(first).expect("it is free");
+        let _taken = TcpListener::bind(first).expect("the port is free");
         let others = [address(host), address(host)];
         assert!(others[0] != others[1] && !others.contains(&first), "{first} {others:?}");
         assert!(others.iter().all(|other| PORTS.contains(&other.port())));

@@ -19,7 +19,7 @@ static DIR_LOCKS: Mutex<Vec<File>> = Mutex::new(Vec::new());
 pub fn claim(what: &str) -> File {
     let path = env::temp_dir().join(format!("quorumcall-tests-{what}.lock"));
     // Linux forbids opening another user's file with `O_CREAT` in a world-writable directory.
-    let file = File::open(&path).or_else(|_| File::create(&path)).expect("a file for the lock");
+    let file = File::open(&path).or_else(|_| File::create(&path)).expect("the lock file opens");
     file.lock().expect("a lock");
     file
 }
@@ -41,18 +41,19 @@ pub fn folder(within: &str, name: &str) -> PathBuf {
             run => Path::new(within).join(run.to_string()),
         };
         fs::create_dir_all(&within).expect("the target directory is writable");
-        let lock = File::create(within.join(format!("{name}.lock"))).expect("it is writable");
+        let lock =
+            File::create(within.join(format!("{name}.lock"))).expect("the directory is writable");
         match lock.try_lock() {
             Ok(()) => {
                 DIR_LOCKS.lock().unwrap_or_else(PoisonError::into_inner).push(lock);
                 let folder = within.join(name);
                 // Remove leftovers from an earlier run.
                 let _ = fs::remove_dir_all(&folder);
-                fs::create_dir_all(&folder).expect("it is writable");
+                fs::create_dir_all(&folder).expect("the directory is writable");
                 return folder;
             }
             Err(TryLockError::WouldBlock) => runs += 1,
-            Err(TryLockError::Error(error)) => panic!("no lock: {error}"),
+            Err(TryLockError::Error(error)) => panic!("locking failed: {error}"),
         }
     }
 }
@@ -64,7 +65,7 @@ pub fn folder(within: &str, name: &str) -> PathBuf {
 /// Panics if the file cannot be written.
 pub fn file(within: &str, name: &str, content: impl AsRef<[u8]>) -> PathBuf {
     let path = folder(within, &format!("{name}-alone")).join(name);
-    fs::write(&path, content).expect("it is writable");
+    fs::write(&path, content).expect("the directory is writable");
     path
 }
 
@@ -78,17 +79,17 @@ mod tests {
         let base = base.to_str().expect("UTF-8");
         // File locks exclude each other within one process just as between two.
         let (one, other) = (folder(base, "a"), folder(base, "a"));
-        fs::write(one.join("mine"), "").expect("it is writable");
+        fs::write(one.join("mine"), "").expect("the directory is writable");
         assert_eq!(fs::read_dir(&other).expect("a folder").count(), 0);
         assert!(!other.starts_with(&one) && one.join("mine").exists());
 
         let what = format!("test-{}", std::process::id());
         let claimed = claim(&what);
         let path = env::temp_dir().join(format!("quorumcall-tests-{what}.lock"));
-        let again = File::open(&path).expect("the lock's file");
+        let again = File::open(&path).expect("the lock file opens");
         assert!(matches!(again.try_lock(), Err(TryLockError::WouldBlock)));
         drop(claimed);
-        again.try_lock().expect("it is free");
+        again.try_lock().expect("the port is free");
         fs::remove_file(path).expect("mine");
         fs::remove_dir_all(base).expect("mine");
     }

@@ -35,7 +35,7 @@ pub fn watch<T>(
     let (answers, output) = io::pipe().expect("a pipe");
     let errors = output.try_clone().expect("a second handle");
     let started = program.stdin(Stdio::null()).stdout(output).stderr(errors).spawn();
-    let _running = KillOnDrop(started.expect("the program starts"));
+    let _running = KillOnDrop(started.expect("the binary starts"));
     // The `Command` also holds the pipe's write end, which would prevent EOF when the process
     // exits.
     drop(program);
@@ -53,7 +53,7 @@ pub fn watch<T>(
         }
         last = line;
     }
-    panic!("never in {:.0?}: {what}. The last line is: {last}", begun.elapsed());
+    panic!("timed out after {:.0?}: {what}. Last line: {last}", begun.elapsed());
 }
 
 #[cfg(test)]
@@ -77,7 +77,7 @@ mod tests {
 
         let begun = Instant::now();
         let refused = || watch("two", shell("echo no >&2"), patience, two);
-        let why = catch_unwind(AssertUnwindSafe(refused)).expect_err("it has ended");
+        let why = catch_unwind(AssertUnwindSafe(refused)).expect_err("the process has exited");
         let why = why.downcast_ref::<String>().expect("a text");
         assert!(why.ends_with(": two. The last line is: no"), "{why}");
         assert!(begun.elapsed() < patience);

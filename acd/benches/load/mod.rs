@@ -215,7 +215,7 @@ impl Load {
         for _ in 0..size.waiting / 1_000 {
             let batch = (0..1_000).map(|_| self.enqueue(Half::Busy, true)).collect();
             self.run(batch);
-            assert!(self.offers().is_empty(), "the busy half is busy");
+            assert!(self.offers().is_empty(), "the busy agents get no offers");
         }
     }
 
@@ -326,7 +326,7 @@ impl Load {
         let arrivals = (0..n).map(|_| self.enqueue(Half::Idle, true)).collect();
         time += self.timed(arrivals);
         let offers = self.offers();
-        assert_eq!(offers.len(), n, "the idle half has somebody for everybody");
+        assert_eq!(offers.len(), n, "every contact is offered to an idle agent");
         let accepts = offers.iter().map(|o| self.accept(o)).collect();
         time += self.timed(accepts);
         let completes = offers.iter().map(|o| self.complete(o)).collect();
@@ -338,7 +338,7 @@ impl Load {
         let completes = done.iter().map(|o| self.complete(o)).collect();
         time += self.timed(completes);
         let offers = self.offers();
-        assert_eq!(offers.len(), n, "the busy half has somebody waiting for everybody");
+        assert_eq!(offers.len(), n, "every freed agent is offered a waiting contact");
         let accepts = offers.iter().map(|o| self.accept(o)).collect();
         time += self.timed(accepts);
         self.busy.extend(offers);

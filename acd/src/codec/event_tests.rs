@@ -300,7 +300,7 @@ macro_rules! central {
     ($sample:literal, $choice:ident, $event:ident => $change:expr) => {
         refusal($sample, |stored| {
             let event::Event::$choice($event) = stored else {
-                unreachable!("the sample is of this kind")
+                unreachable!("the sample has the expected kind")
             };
             $change;
         })
@@ -312,7 +312,7 @@ macro_rules! within {
     ($group:ident, $module:ident, $sample:literal, $choice:ident, $event:ident => $change:expr) => {
         central!($sample, $group, group => {
             let Some($module::Event::$choice($event)) = &mut group.event else {
-                unreachable!("the sample is of this kind")
+                unreachable!("the sample has the expected kind")
             };
             $change
         })

@@ -164,7 +164,7 @@ fn fast_and_general_encoders_produce_same_bytes() {
             records += 1;
         }
     }
-    assert!(records > 1_000, "{records} are enough to mean something");
+    assert!(records > 1_000, "{records} records must be a meaningful sample");
 }
 
 #[test]

@@ -142,7 +142,7 @@ fn fast_and_general_decoders_agree() {
         assert_eq!(decode_submission_general(&bytes).as_ref(), Ok(&submission), "{bytes:?}");
         read += 1;
     }
-    assert!(read > 20_000, "{read} is enough to mean something");
+    assert!(read > 20_000, "{read} decoded inputs must be a meaningful sample");
 }
 
 #[test]

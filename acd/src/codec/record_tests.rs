@@ -118,7 +118,7 @@ fn rejection_in_audit_record_keeps_code_and_message() {
     let Ok(Record::Audit(audit)) = decode_record(bytes.clone().into()) else {
         panic!("an audit record");
     };
-    let read = audit.refused.clone().expect("it was refused");
+    let read = audit.refused.clone().expect("the command was rejected");
     assert_eq!((read.code(), read.to_string()), (refused.code(), refused.to_string()));
     assert_eq!(encode_record(&Record::Audit(audit)), bytes);
 }

@@ -77,7 +77,10 @@ fn newer_field_is_skipped_regardless_of_content() {
         assert_eq!(decode_submission_at_level(3, &with(way)).as_ref(), Ok(&plain), "{way:?}");
         assert!(decode_submission_at_level(4, &with(way)).is_err(), "{way:?}");
     }
-    assert!(decode_submission_at_level(3, &with(&[0x73])).is_err(), "a group without an end");
+    assert!(
+        decode_submission_at_level(3, &with(&[0x73])).is_err(),
+        "an unterminated group is rejected"
+    );
     // The decoder's recursion limit is 100. The submission, the command group and the newer command
     // use three levels.
     let command = |levels: usize| {
@@ -162,10 +165,10 @@ macro_rules! within {
     ($group:ident, $module:ident, $variant:ident, $command:ident => $change:expr) => {
         refusal(concat!(stringify!($group), "Command::", stringify!($variant)), |submission| {
             let Some(v1::submission::Command::$group(group)) = &mut submission.command else {
-                unreachable!("the sample is of this group")
+                unreachable!("the sample belongs to this group")
             };
             let Some(v1::$module::Command::$variant($command)) = &mut group.command else {
-                unreachable!("the sample is of this variant")
+                unreachable!("the sample has this variant")
             };
             $change;
         })
@@ -350,10 +353,10 @@ fn required_skills_are_sorted_on_decode() {
     let submission = samples::enqueue();
     let mut stored: v1::Submission = submission.to_stored();
     let Some(v1::submission::Command::Contact(group)) = &mut stored.command else {
-        unreachable!("an enqueue is of this group")
+        unreachable!("an enqueue belongs to this group")
     };
     let Some(v1::contact_command::Command::Enqueue(enqueue)) = &mut group.command else {
-        unreachable!("it is an enqueue")
+        unreachable!("the command is an enqueue")
     };
     enqueue.requirements.reverse();
     assert_eq!(decode_submission(&stored.encode_to_vec()), Ok(submission));

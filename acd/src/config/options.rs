@@ -169,7 +169,7 @@ mod tests {
     #[test]
     fn non_default_fields_determine_feature_level() {
         assert_eq!(Sample::default().since(), 0);
-        assert_eq!(sample().since(), 5, "the last field is as by default");
+        assert_eq!(sample().since(), 5, "the last field has its default value");
         assert_eq!(Sample { short: Millis(1), ..sample() }.since(), 6);
     }
 

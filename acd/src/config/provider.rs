@@ -171,7 +171,7 @@ mod tests {
     fn user_has_roles_of_all_groups() {
         let known = provider(&[("noc", &[Role::Operator]), ("leads", &[Role::Supervisor])]);
         let known = known.normalise().unwrap();
-        assert_eq!(known.roles[0].group, label("leads"), "by group");
+        assert_eq!(known.roles[0].group, label("leads"), "roles are sorted by group");
         let both = Roles::of(&[Role::Supervisor, Role::Operator]);
         assert_eq!(known.roles_of(["noc", "canteen", "leads"]), both);
         assert_eq!(known.roles_of(["Leads"]), Roles::NONE);

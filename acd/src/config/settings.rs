@@ -150,7 +150,11 @@ mod tests {
         };
         assert_eq!(days(&[]).days_end(), None);
         assert_eq!(days(&[22]).days_end(), None);
-        assert_eq!(days(&[22, 46, 70]).days_end(), None, "they go on like that");
+        assert_eq!(
+            days(&[22, 46, 70]).days_end(),
+            None,
+            "evenly spaced days continue indefinitely"
+        );
         assert_eq!(days(&[22, 46, 69]).days_end(), Some(LogTime(69 * 3_600_000)));
     }
 }

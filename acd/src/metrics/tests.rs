@@ -41,7 +41,7 @@ fn block_rolls_over_with_interval_and_day() {
     block.count(LogTime(day - 1), &settings, AgentCounters::answer);
     block.count(LogTime(day), &settings, AgentCounters::answer);
     assert_eq!((block.interval.answered, block.previous.answered), (1, 1));
-    assert_eq!(block.today.answered, 1, "a new day");
+    assert_eq!(block.today.answered, 1, "counters reset on a new day");
     let later = block.at(LogTime(day + 3 * limits::INTERVAL.0), &settings);
     assert_eq!((later.interval.answered, later.previous.answered), (0, 0));
     assert_eq!(later.today.answered, 1);

@@ -67,7 +67,7 @@ fn presence_requested_while_busy_applies_when_free() {
     assert_eq!(s.agent_history("anna").last(), Some(&&noted));
     s.call("c2", "billing", "kyiv");
     s.end("c1");
-    assert_eq!(*s.presence("anna"), Presence::Ready, "wrap-up is not free");
+    assert_eq!(*s.presence("anna"), Presence::Ready, "an agent in wrap-up is not available");
     s.complete("c1");
     assert_eq!(*s.presence("anna"), Presence::NotReady(said("lunch")));
     assert_eq!(s.state("c2"), "queued");
@@ -82,7 +82,7 @@ fn agent_with_pending_break_gets_no_offers() {
     s.enqueue(other(Channel::Email, "m2", "billing"), "kyiv");
     assert_eq!(s.state("m2"), "queued");
     s.ready("anna");
-    assert_eq!(s.with("m2").as_deref(), Some("anna"), "changed her mind");
+    assert_eq!(s.with("m2").as_deref(), Some("anna"), "the agent reverted her presence change");
     s.accept("m2");
     s.complete("m1");
     s.complete("m2");
@@ -251,7 +251,7 @@ fn agent_reconnecting_in_time_keeps_presence() {
     s.pass(seconds(100));
     s.call("c1", "billing", "kyiv");
     s.log_in("anna", "kyiv");
-    assert_eq!(s.with("c1").as_deref(), Some("anna"), "was ready, is ready");
+    assert_eq!(s.with("c1").as_deref(), Some("anna"), "a ready agent stays ready");
     s.decline("c1");
     s.not_ready("anna", "lunch");
     s.lose_session("anna");

@@ -115,7 +115,7 @@ fn manually_closed_queue_reopens_according_to_calendar() {
         assert_eq!(opens(&s), Some(then));
     }
     s.pass(Millis::hours(2));
-    assert_eq!(opens(&s), Some(day), "nobody keeps it closed any more");
+    assert_eq!(opens(&s), Some(day), "the closure no longer applies");
 }
 
 #[test]
@@ -135,7 +135,7 @@ fn agent_row_shows_activity_and_its_start() {
     assert_eq!(does(&s, "boris"), (Doing::Ringing, 4));
     s.connect("c3");
     s.pass(seconds(6));
-    assert_eq!(does(&s, "boris"), (Doing::Talking, 6), "without the time in which it rang");
+    assert_eq!(does(&s, "boris"), (Doing::Talking, 6), "ring time is excluded");
     s.hang_up("c3", "lviv");
     s.pass(seconds(2));
     assert_eq!(does(&s, "boris"), (Doing::WrapUp, 2));
@@ -151,7 +151,7 @@ fn activity_is_long_near_limit_or_far_above_average() {
         let agent = board.agent(s.centre.agent_slot(&agent(id)).unwrap());
         board.long_from(agent).map(|from| from.since(board.doing(agent).1))
     };
-    assert_eq!(long_after(&s, "boris"), None, "he is free");
+    assert_eq!(long_after(&s, "boris"), None, "the agent is available");
     assert_eq!(long_after(&s, "vira"), Some(Millis::hours(1)));
     let (offer_timeout, wrap_up) = (seconds(20), seconds(40));
     s.put_queue(QueueConfig { offer_timeout, wrap_up, ..queue_config("loans") });
@@ -161,7 +161,7 @@ fn activity_is_long_near_limit_or_far_above_average() {
         assert_eq!(long_after(&s, "boris"), Some(seconds(15)));
         s.connect(&id);
         let average = (number == JUDGED_MIN).then_some(seconds(3 * 50));
-        assert_eq!(long_after(&s, "boris"), average, "a few calls have no average");
+        assert_eq!(long_after(&s, "boris"), average, "too few calls for an average");
         s.pass(seconds(10));
         s.hang_up(&id, "lviv");
         assert_eq!(long_after(&s, "boris"), Some(seconds(30)));
@@ -186,7 +186,7 @@ fn busy_agents_are_counted_by_contact_stage() {
     s.hang_up("c3", "lviv");
     assert_eq!(lviv(&s), (0, 0, 1));
     s.lose_session("boris");
-    assert_eq!(lviv(&s), (0, 0, 0), "nobody knows what boris does");
+    assert_eq!(lviv(&s), (0, 0, 0), "Boris's activity is unknown");
 }
 
 #[test]

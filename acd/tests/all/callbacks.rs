@@ -86,7 +86,7 @@ fn callback_waits_until_queue_opens() {
     s.pass(seconds(3_599));
     assert_eq!(s.state("asked"), "queued");
     s.pass(seconds(1));
-    assert_eq!(s.state("asked"), "scheduled", "it closes");
+    assert_eq!(s.state("asked"), "scheduled", "the queue closes");
     s.pass(Millis::hours(5));
     s.staff("night", "kyiv", &[("sales", 1)]);
     s.call("late", "sales", "kyiv");
@@ -94,7 +94,11 @@ fn callback_waits_until_queue_opens() {
     assert_eq!((s.state("asked"), s.state("late")), ("scheduled", "scheduled"));
     let rest = Millis(opens - s.now);
     s.pass(rest);
-    assert_eq!(s.with("asked").as_deref(), Some("night"), "in the order in which they called");
+    assert_eq!(
+        s.with("asked").as_deref(),
+        Some("night"),
+        "callbacks are served in order of arrival"
+    );
     assert_eq!(s.state("late"), "queued");
 }
 
@@ -144,7 +148,7 @@ fn unanswered_callback_is_retried_up_to_queue_limit() {
     fail(&mut s, "c1", BridgeFailure::CustomerNoAnswer);
     assert_eq!((s.state("c1"), s.contact("c1").effective), ("scheduled", place));
     s.pass(Millis::minutes(10));
-    assert_eq!(s.with("c1").as_deref(), Some("anna"), "who was not to blame");
+    assert_eq!(s.with("c1").as_deref(), Some("anna"), "the agent is not penalised");
     s.accept("c1");
     fail(&mut s, "c1", BridgeFailure::CustomerBusy);
     assert_eq!(s.record("c1").outcome, Outcome::Unreached);
@@ -160,7 +164,7 @@ fn queue_configures_recording_share_and_retention() {
     };
     s.must("olena", put(0, Millis::days(3_660)));
     let kept = s.centre.queue(&queue("billing")).unwrap().recording;
-    assert_eq!(kept.map(|rules| rules.share), Some(0), "on demand");
+    assert_eq!(kept.map(|rules| rules.share), Some(0), "callbacks are on demand");
     for wrong in [put(101, Millis(1)), put(1, Millis::ZERO), put(1, Millis::days(3_661))] {
         assert_eq!(s.refused("olena", wrong).code(), "out-of-range");
     }
@@ -223,7 +227,11 @@ fn rejected_callback_is_retried_up_to_queue_limit() {
         if attempt < most {
             let (contact, why) = (contact("c1"), BridgeFailure::CustomerNoAnswer);
             s.must("edge-kyiv", ContactCommand::BridgeFailedBecause { contact, token, why });
-            assert_eq!(s.contact("c1").callback().attempts, attempt, "it was one call");
+            assert_eq!(
+                s.contact("c1").callback().attempts,
+                attempt,
+                "the call counts as one attempt"
+            );
             s.pass(Millis::minutes(30));
         }
     }
@@ -239,16 +247,16 @@ fn unreachable_site_temporarily_gets_no_callers_from_reporting_site() {
     s.call("c1", "billing", "kyiv");
     s.accept("c1");
     fail(&mut s, "c1", BridgeFailure::AgentSiteUnreachable);
-    assert_eq!(s.state("c1"), "queued", "nor does the colleague get it");
+    assert_eq!(s.state("c1"), "queued", "the contact is not offered to the colleague either");
     let why = s.centre.explain(&contact("c1")).unwrap().excluded;
     assert_eq!(why, [(Rule::SiteUnreachable(site("lviv")), 2)].into());
     s.call("c2", "billing", "kyiv");
     assert_eq!(s.state("c2"), "queued");
     s.call("there", "billing", "lviv");
-    assert_eq!(s.state("there"), "offered", "the city's own callers are served");
+    assert_eq!(s.state("there"), "offered", "the site's own callers are served");
     s.hang_up("there", "lviv");
     s.pass(seconds(60));
-    assert_eq!(s.state("c1"), "offered", "it is tried again");
+    assert_eq!(s.state("c1"), "offered", "the attempt is retried");
 }
 
 #[test]
@@ -265,7 +273,7 @@ fn site_reported_unreachable_after_connect_timeout_gets_no_callers() {
     s.call("c2", "billing", "kyiv");
     assert_eq!((s.state("c1"), s.state("c2")), ("queued", "queued"));
     s.call("there", "billing", "lviv");
-    assert_eq!(s.with("there").as_deref(), Some("lev"), "he is free");
+    assert_eq!(s.with("there").as_deref(), Some("lev"), "the agent is available");
 }
 
 #[test]
@@ -314,7 +322,11 @@ fn closed_policy_applies_however_contact_enters_queue() {
     s.must("olena", to("night"));
     let why = TurnedAway::Closed;
     let new = ContactCommand::Enqueue(call("c5", "rejects"));
-    assert_eq!(s.must("edge-kyiv", new), Reply::TurnedAway { why }, "as for everybody who comes");
+    assert_eq!(
+        s.must("edge-kyiv", new),
+        Reply::TurnedAway { why },
+        "rejected like any other new contact"
+    );
 }
 
 #[test]

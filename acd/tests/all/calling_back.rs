@@ -41,9 +41,17 @@ fn callback_survives_long_ingress_outage() {
     s.detach("edge-kyiv", "kyiv");
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.pass(Millis::days(3));
-    assert_eq!((s.state("waits"), s.state("later")), ("stranded", "stranded"), "nobody can call");
+    assert_eq!(
+        (s.state("waits"), s.state("later")),
+        ("stranded", "stranded"),
+        "no ingress can place the calls"
+    );
     s.attach("edge-kyiv", "kyiv");
-    assert_eq!((s.state("waits"), s.state("later")), ("offered", "queued"), "nobody claims them");
+    assert_eq!(
+        (s.state("waits"), s.state("later")),
+        ("offered", "queued"),
+        "no ingress claims the callbacks"
+    );
     // Any command from the ingress shows that it is connected.
     s.detach("edge-kyiv", "kyiv");
     s.call("next", "billing", "kyiv");
@@ -68,7 +76,11 @@ fn connected_callback_is_treated_as_live_call() {
     let mut s = called_back(Overflow::Reject);
     s.staff("petro", "kyiv", &[("office", 1)]);
     s.consult("cust", "ask", to_agent("petro"));
-    assert_eq!(s.with("ask").as_deref(), Some("petro"), "a question does not wait for the morning");
+    assert_eq!(
+        s.with("ask").as_deref(),
+        Some("petro"),
+        "a consultation does not wait for opening hours"
+    );
     s.hang_up("ask", "kyiv");
     s.transfer("cust", to_agent("petro"));
     assert_eq!(s.with("cust").as_deref(), Some("petro"));
@@ -116,14 +128,18 @@ fn failed_attempt_counts_however_it_is_reported() {
     s.accept("c1");
     let token = s.token("c1");
     s.pass(seconds(30));
-    assert_eq!((s.state("c1"), attempts(&s)), ("scheduled", 0), "perhaps nobody was called");
+    assert_eq!(
+        (s.state("c1"), attempts(&s)),
+        ("scheduled", 0),
+        "the call may never have been placed"
+    );
     let in_vain = |token| {
         let (contact, why) = (contact("c1"), BridgeFailure::CustomerNoAnswer);
         ContactCommand::BridgeFailedBecause { contact, token, why }
     };
     for _ in 0..2 {
         s.must("edge-kyiv", in_vain(token));
-        assert_eq!(attempts(&s), 1, "it is counted once");
+        assert_eq!(attempts(&s), 1, "the attempt is counted once");
     }
     // An ingress that gives no reason for the failure.
     s.pass(Millis::minutes(30));
@@ -165,7 +181,7 @@ fn callback_goes_to_next_agent_when_phone_is_off() {
     s.accept("c1");
     let (contact, token, why) = (contact("c1"), s.token("c1"), BridgeFailure::AgentPhoneOff);
     s.pass(seconds(30));
-    assert_eq!(s.state("c1"), "scheduled", "nobody has said why yet");
+    assert_eq!(s.state("c1"), "scheduled", "no failure reason is reported yet");
     s.must("edge-kyiv", ContactCommand::BridgeFailedBecause { contact, token, why });
     assert_eq!((s.with("c1").as_deref(), s.contact("c1").callback().attempts), (Some("petro"), 0));
 }
@@ -220,13 +236,13 @@ fn transfer_after_closing_reaches_colleague_or_follows_closed_policy() {
         if closed == Overflow::Reject {
             let (contact, token, to) = (contact("cust"), s.token("cust"), to_agent("olha"));
             let refused = s.refused("anna", WorkCommand::Transfer { contact, token, to });
-            assert_eq!(refused.code(), "queue-closed", "nobody would take them");
+            assert_eq!(refused.code(), "queue-closed", "a closed queue rejects the callback");
         }
         s.not_ready("anna", "home");
         s.transfer("cust", to_agent("petro"));
         assert_eq!(s.with("cust").as_deref(), Some("petro"));
         s.pass(seconds(20));
-        assert_eq!(s.state("cust"), "queued", "he lets it ring");
+        assert_eq!(s.state("cust"), "queued", "the agent misses the offer");
         s.pass(seconds(30));
         assert_eq!(s.state("cust"), ends);
     }
@@ -290,5 +306,5 @@ fn callback_can_be_requested_while_queue_is_closed() {
     s.enqueue(other(Channel::Callback, "c1", "office"), "kyiv");
     assert_eq!(s.state("c1"), "scheduled");
     s.pass(Millis::hours(22));
-    assert_eq!(s.state("c1"), "queued", "it opens");
+    assert_eq!(s.state("c1"), "queued", "the queue opens");
 }

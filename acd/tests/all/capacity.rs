@@ -53,7 +53,7 @@ fn call_does_not_interrupt_chat() {
     let mut s = anna(Capacity::default());
     assert_eq!(taken(&mut s, Channel::Chat, &["t1"]), 1);
     assert_eq!(taken(&mut s, Channel::Voice, &["c1"]), 0);
-    assert_eq!(taken(&mut s, Channel::Chat, &["t2"]), 1, "a chat beside a chat");
+    assert_eq!(taken(&mut s, Channel::Chat, &["t2"]), 1, "a second concurrent chat is allowed");
 }
 
 #[test]
@@ -63,7 +63,7 @@ fn interruption_is_configurable() {
     let mut s = anna(capacity);
     assert_eq!(taken(&mut s, Channel::Chat, &["t1"]), 1);
     assert_eq!(taken(&mut s, Channel::Voice, &["c1"]), 1);
-    assert_eq!(taken(&mut s, Channel::Chat, &["t2"]), 0, "but not the other way round");
+    assert_eq!(taken(&mut s, Channel::Chat, &["t2"]), 0, "the capacity rule is not symmetric");
 }
 
 #[test]
@@ -86,7 +86,7 @@ fn lowering_capacity_keeps_contacts_and_stops_offers() {
     assert_eq!(taken(&mut s, Channel::Chat, &["t4"]), 0);
     s.complete("t1");
     s.complete("t2");
-    assert_eq!(s.state("t4"), "queued", "one is the most");
+    assert_eq!(s.state("t4"), "queued", "the limit is one contact");
     s.complete("t3");
     assert_eq!(s.with("t4").as_deref(), Some("anna"));
 }

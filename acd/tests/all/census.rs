@@ -52,9 +52,13 @@ fn agent_is_counted_once_per_queue_and_site() {
     let kyiv = AgentCounts { ready: 1, busy: 1, not_ready: 1, ..AgentCounts::default() };
     assert_eq!(site_of(&s, "kyiv").agents, kyiv);
     let lviv = AgentCounts { unreachable: 1, ..AgentCounts::default() };
-    assert_eq!(site_of(&s, "lviv").agents, lviv, "where the session was");
+    assert_eq!(
+        site_of(&s, "lviv").agents,
+        lviv,
+        "the agent counts at the site of the last session"
+    );
     let dnipro = AgentCounts { offline: 1, ..AgentCounts::default() };
-    assert_eq!(site_of(&s, "dnipro").agents, dnipro, "at home");
+    assert_eq!(site_of(&s, "dnipro").agents, dnipro, "the agent counts at the home site");
     assert_eq!(all.by_word().map(|(_, count)| count).iter().sum::<u32>(), 5);
 }
 
@@ -90,12 +94,16 @@ fn contacts_are_counted_by_stage_queue_and_site() {
 
     let billing = queue_of(&s, "billing");
     assert_eq!(billing.contacts, StageCounts { queued: 2, ..expected });
-    assert_eq!(billing.waiting_since, Some(LogTime(first)), "c3 waits for longest");
+    assert_eq!(billing.waiting_since, Some(LogTime(first)), "c3 has waited longest");
     assert_eq!(billing.today.answered, 1);
     let loans = queue_of(&s, "loans");
     assert_eq!((loans.contacts.queued, loans.today.abandoned), (1, 1));
     let lviv = site_of(&s, "lviv");
-    assert_eq!((lviv.waiting, lviv.engaged), (1, 0), "media of c3; nobody works there");
+    assert_eq!(
+        (lviv.waiting, lviv.engaged),
+        (1, 0),
+        "Lviv hosts the media of c3 and has no engaged agents"
+    );
     assert_eq!(site_of(&s, "kyiv").engaged, 2, "c1 with anna, c2 with zoya");
     assert_eq!(site_of(&s, "dnipro").waiting, 2);
 

@@ -45,7 +45,7 @@ fn list_entry_is_created_updated_and_deleted() {
     assert_eq!(other, Rejection::Unknown { kind: "disposition", id: "lunch".into() });
     s.must("olena", of(ChoiceList::Breaks));
     assert_eq!(listed(&s), []);
-    assert_eq!(s.state_hash(), before, "nothing is left of it");
+    assert_eq!(s.state_hash(), before, "no trace remains in the state");
 }
 
 #[test]

@@ -125,12 +125,16 @@ fn change_increments_revision_and_stale_one_is_rejected() {
         expected: expected.map(Revision),
     };
     let revised = |n| Reply::Revised { revision: Revision(n) };
-    assert_eq!(s.must("olena", put(Some(0))), revised(1), "must not exist yet");
+    assert_eq!(
+        s.must("olena", put(Some(0))),
+        revised(1),
+        "revision 0 requires that the object does not exist"
+    );
     let (expected, actual) = (Revision(0), Revision(1));
     let stale = Rejection::StaleRevision { id: "billing".into(), expected, actual };
     assert_eq!(s.refused("olena", put(Some(0))), stale);
     assert_eq!(s.must("olena", put(Some(1))), revised(2));
-    assert_eq!(s.must("olena", put(None)), revised(3), "whatever is there");
+    assert_eq!(s.must("olena", put(None)), revised(3), "an unconditional put accepts any revision");
     assert_eq!(s.refused("olena", put(Some(2))).code(), "stale-revision");
 }
 
@@ -265,7 +269,11 @@ fn successor_takes_over_everything() {
     assert_eq!((s.state("talking"), s.state("ringing")), ("connected", "offered"));
     let serves = |s: &Scene, id: &str| s.centre.agent(&agent(id)).unwrap().queues().to_vec();
     let new = |n| vec![Assignment { queue: queue("new"), grade: grade(n) }];
-    assert_eq!((serves(&s, "anna"), serves(&s, "boris")), (new(1), new(2)), "the better grade");
+    assert_eq!(
+        (serves(&s, "anna"), serves(&s, "boris")),
+        (new(1), new(2)),
+        "the better grade applies"
+    );
     let third = s.centre.queue(&queue("third")).unwrap().config.clone();
     assert_eq!(third.overflow, Overflow::Queue(queue("new")));
     assert_eq!(third.steps[0].extra_queues, [queue("new")]);
@@ -327,7 +335,7 @@ fn recreated_queue_is_distinct_from_deleted_one() {
     s.must("olena", delete_queue("billing", None));
     s.put_queue(queue_config("loans"));
     s.call("c2", "loans", "kyiv");
-    assert_eq!(s.state("c2"), "queued", "anna serves nothing now");
+    assert_eq!(s.state("c2"), "queued", "Anna no longer serves any queue");
     s.put_queue(queue_config("billing"));
     s.put_agent(roster_entry("anna", "kyiv", &[("billing", 1)]));
     assert_eq!(s.state("c2"), "queued");
@@ -390,7 +398,7 @@ fn put_teams_replaces_agent_teams() {
     assert_eq!(teams(&s), [team("leads"), team("night")]);
     let config = AgentConfig { name: label("Ann"), ..roster_entry("anna", "kyiv", &[]) };
     s.must("olena", ConfigCommand::PutAgent { config, expected: None });
-    assert_eq!(teams(&s).len(), 2, "another roster entry leaves them alone");
+    assert_eq!(teams(&s).len(), 2, "another roster entry leaves the teams unchanged");
     assert_eq!(s.refused("olena", put(&["day", "day"])).code(), "named-twice");
     let many: Vec<_> = (0..17).map(|n| format!("team-{n}")).collect();
     let many: Vec<_> = many.iter().map(String::as_str).collect();

@@ -51,7 +51,7 @@ fn latest_possible_callback_gets_full_maximum_wait() {
     let channel = Channel::Callback;
     s.enqueue(acd::command::Enqueue { channel, not_before, ..call("c1", "billing") }, "kyiv");
     s.pass(limits::DURATION_MAX);
-    assert_eq!(s.state("c1"), "queued", "its waiting begins now");
+    assert_eq!(s.state("c1"), "queued", "the contact's wait starts now");
 }
 
 #[test]
@@ -156,7 +156,7 @@ fn contact_stops_waiting_for_agent_with_closed_medium() {
     assert!(s.contact("c2").preferred.is_some(), "anna is busy with c1");
     s.pass(seconds(20));
     let given_up = |e: &&ContactEvent| matches!(e, ContactEvent::PreferredGivenUp { .. });
-    assert!(s.history("c2").iter().any(given_up), "anna let a chat ring");
+    assert!(s.history("c2").iter().any(given_up), "Anna missed a chat offer");
 }
 
 #[test]
@@ -178,8 +178,12 @@ fn overdue_deadline_fires_before_command_on_its_contact() {
     s.now += 10_000;
     let last = format!("c{}", more - 1);
     s.hang_up(&last, "kyiv");
-    assert_eq!(s.record(&last).outcome, Outcome::WaitedTooLong, "it was too late to abandon");
-    assert_eq!(s.centre.counts().0, 49, "at most so many fire in an entry, besides");
+    assert_eq!(
+        s.record(&last).outcome,
+        Outcome::WaitedTooLong,
+        "the wait limit expired before the abandonment"
+    );
+    assert_eq!(s.centre.counts().0, 49, "the number of timers fired per entry is limited");
     s.pass(Millis::ZERO);
-    assert_eq!(s.centre.counts().0, 0, "the rest leads the next one");
+    assert_eq!(s.centre.counts().0, 0, "the remaining timers fire first in the next entry");
 }

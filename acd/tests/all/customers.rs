@@ -38,7 +38,7 @@ fn customer_is_found_by_each_configured_attribute() {
 
     s.must("olena", known_by(&["member", "account"]));
     s.enqueue(call, "kyiv");
-    assert!(s.contact("before").customers().is_empty(), "a repeat is the same contact");
+    assert!(s.contact("before").customers().is_empty(), "a retry refers to the same contact");
     let too_long = "7".repeat(129);
     for (id, attributes, names, customer) in [
         ("number", vec![("from", CALLER)], vec![CALLER], CALLER),
@@ -133,7 +133,11 @@ fn customer_numbers_are_stored_in_full() {
     s.enqueue(early.clone(), "kyiv");
     s.must("olena", dialled_as(Some(NumberPlan::new("380"))));
     s.enqueue(early, "kyiv");
-    assert_eq!(s.contact("early").customers(), ["0441234567"], "a repeat is the same contact");
+    assert_eq!(
+        s.contact("early").customers(),
+        ["0441234567"],
+        "a retry refers to the same contact"
+    );
     let mut calls = Vec::new();
     for (at, (written, name)) in [
         ("0441234567", CALLER),
@@ -233,7 +237,7 @@ fn lookup_matches_full_number_and_earlier_spellings() {
     let plan = NumberPlan { national: String::new(), local_digits: 10, ..NumberPlan::new("1") };
     s.must("olena", dialled_as(Some(plan)));
     assert_eq!(names(&s, "(212) 555-0123"), ["+12125550123", "12125550123", "2125550123"]);
-    assert_eq!(names(&s, "2125550123"), ["2125550123"], "it may be the id of somebody else");
+    assert_eq!(names(&s, "2125550123"), ["2125550123"], "the number may be another customer's ID");
 }
 
 #[test]

@@ -137,7 +137,7 @@ fn replayed_log_yields_same_hash_and_events() {
     for what in
         ["Connected", "Transferred", "Overflowed", "Spilled", "Stranded", "Orphaned", "Rona"]
     {
-        assert!(happened(what), "the scene is long enough for {what}");
+        assert!(happened(what), "the scenario is long enough to cover {what}");
     }
     for _ in 0..2 {
         let (centre, events) = replay(&DAY.log);

@@ -41,12 +41,12 @@ fn draining_site_finishes_work_and_gets_no_more() {
     s.drain("lviv");
     assert_eq!(s.site_state("lviv"), "draining");
     s.call("c3", "billing", "lviv");
-    assert_eq!(s.with("c3").as_deref(), Some("boris"), "anton is free, but in Lviv");
+    assert_eq!(s.with("c3").as_deref(), Some("boris"), "Anton is available, but in Lviv");
     s.connect("c2");
-    assert_eq!(s.with("c2").as_deref(), Some("anton"), "what was offered may be taken");
+    assert_eq!(s.with("c2").as_deref(), Some("anton"), "a pending offer can still be accepted");
     s.complete("c1");
     s.end("c2");
-    assert_eq!(s.site_state("lviv"), "draining", "wrap-up is work");
+    assert_eq!(s.site_state("lviv"), "draining", "wrap-up counts as active work");
     s.complete("c2");
     assert_eq!(s.site_state("lviv"), "drained");
 }
@@ -143,7 +143,7 @@ fn deadline_turns_local_waiting_contacts_into_callbacks() {
     assert_eq!(s.contact("waiting").channel, Channel::Callback);
     assert_eq!(s.contact("waiting").place(), place);
     assert_eq!(s.contact("elsewhere").channel, Channel::Voice);
-    assert_eq!(s.state("there"), "connected", "never cut without force");
+    assert_eq!(s.state("there"), "connected", "calls are only disconnected by a forced drain");
 }
 
 #[test]
@@ -262,7 +262,7 @@ fn expiry_of_lost_site_raises_alarm_and_keeps_cordon() {
     assert_eq!(alarms(&s), [&Alarm::DrainExpiredUnwell { site: site("lviv") }]);
     assert_eq!(s.site_state("lviv"), "lost");
     s.pass(Millis::hours(1));
-    assert_eq!(alarms(&s).len(), 1, "said once");
+    assert_eq!(alarms(&s).len(), 1, "the alarm is raised once");
 }
 
 #[test]
@@ -272,7 +272,7 @@ fn shut_down_site_does_not_return_at_expiry() {
     assert_eq!(s.site_state("lviv"), "drained");
     s.lose("lviv");
     s.pass(seconds(600));
-    assert_ne!(s.site_state("lviv"), "active", "there is nobody");
+    assert_ne!(s.site_state("lviv"), "active", "the lost site has no agents");
     assert_eq!(alarms(&s), [&Alarm::DrainExpiredUnwell { site: site("lviv") }]);
 }
 
@@ -282,7 +282,7 @@ fn drain_survives_site_loss() {
     s.drain("lviv");
     s.lose("lviv");
     s.caught_up("lviv");
-    assert_eq!(s.site_state("lviv"), "drained", "it was to be empty");
+    assert_eq!(s.site_state("lviv"), "drained", "the site was meant to be empty");
     s.pass(seconds(600));
     assert_eq!(s.site_state("lviv"), "active");
 }
@@ -325,9 +325,13 @@ fn cordon_persists_if_drain_expired_while_site_was_lost() {
     s.pass(Millis::days(2));
     assert!(s.events.iter().any(|e| matches!(e, Event::Alarm(Alarm::DrainExpiredUnwell { .. }))));
     s.caught_up("lviv");
-    assert_eq!(s.site_state("lviv"), "drained", "nobody is there, and nobody gets offers there");
+    assert_eq!(s.site_state("lviv"), "drained", "the site has no agents and gets no offers");
     s.pass(Millis::days(2));
-    assert_eq!(s.site_state("lviv"), "drained", "until an operator says so");
+    assert_eq!(
+        s.site_state("lviv"),
+        "drained",
+        "the site stays drained until an operator lifts the drain"
+    );
     s.must("olena", SiteCommand::Return { site: site("lviv"), expected: None });
     assert_eq!(s.site_state("lviv"), "active");
 }

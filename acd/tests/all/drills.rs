@@ -80,7 +80,7 @@ fn drill_requires_all_sites_healthy() {
     s.must("olena", retire);
     assert_eq!(refused(&mut s, drill_of("lviv")), "node-leaving");
     s.must("node-1", SiteCommand::RemoveNode { node: NodeId(3) });
-    assert_eq!(refused(&mut s, drill_of("dnipro")), "drill-unsafe", "it has no nodes left");
+    assert_eq!(refused(&mut s, drill_of("dnipro")), "drill-unsafe", "the site has no nodes left");
 }
 
 #[test]
@@ -102,7 +102,11 @@ fn drill_never_removes_quorum_or_last_serving_site() {
     let overload = |city| DrillPlan { overload: true, ..drill_of(city) };
     s.must("olena", role(3, NodeRole::Witness));
     s.must("olena", role(1, NodeRole::Witness));
-    assert_eq!(refused(&mut s, overload("lviv")), "drill-unsafe", "witnesses take nobody in");
+    assert_eq!(
+        refused(&mut s, overload("lviv")),
+        "drill-unsafe",
+        "witness sites cannot take over agents"
+    );
     s.must("olena", role(1, NodeRole::Voter));
     s.must("olena", start(overload("lviv")));
 }
@@ -148,12 +152,20 @@ fn only_one_drill_runs_at_a_time() {
     let drill = begin(&mut s, "lviv");
     assert_eq!(refused(&mut s, drill_of("dnipro")), "drill-running");
     let end_it = DrillCommand::End { drill, logs: vec![] };
-    assert_eq!(s.refused("node-1", end_it.clone()).code(), "drill-running", "it still fails");
+    assert_eq!(
+        s.refused("node-1", end_it.clone()).code(),
+        "drill-running",
+        "the simulated failure is still active"
+    );
     s.must("olena", DrillCommand::Abort { drill, why: label("enough") });
     assert_eq!(stages(&s), ["recovering"]);
     let again = DrillCommand::Abort { drill, why: label("enough") };
     assert_eq!(s.refused("olena", again).code(), "drill-over");
-    assert_eq!(refused(&mut s, drill_of("dnipro")), "drill-running", "its account is open");
+    assert_eq!(
+        refused(&mut s, drill_of("dnipro")),
+        "drill-running",
+        "the drill's report is still open"
+    );
     s.must("node-1", end_it.clone());
     s.must("node-2", end_it);
     assert_eq!(begin(&mut s, "dnipro"), DrillId(2));

@@ -83,7 +83,7 @@ fn console_makes_changes_only_while_elevated() {
     assert_eq!(s.centre.elevations_of(&principal("oksana")).collect::<Vec<_>>(), [&good]);
     let of_orest = drains(&mut s, 2, "orest", Some(good.number)).unwrap_err();
     assert!(of_orest.to_string().contains("somebody else's"), "{of_orest}");
-    assert!(of_orest.to_string().contains("`:elevate 15m REASON`"), "it says what to do");
+    assert!(of_orest.to_string().contains("`:elevate 15m REASON`"), "the error says what to do");
     let records = s.audit();
     let last = records.last().unwrap();
     assert_eq!(last.refused.as_ref().map(Rejection::code), Some("not-elevated"));
@@ -137,11 +137,15 @@ fn owner_or_admin_can_end_elevation() {
     let first = elevate(&mut s, "oksana", Millis::minutes(5)).number;
     let inverse = s.audit().pop().unwrap().inverse.clone();
     let step_down = DutyCommand::StepDown { elevation: first };
-    assert_eq!(inverse.as_deref(), Some(&step_down.clone().into()), "the audit trail has the way");
+    assert_eq!(
+        inverse.as_deref(),
+        Some(&step_down.clone().into()),
+        "the audit log has the inverse command"
+    );
     assert_eq!(s.refused("orest", step_down.clone()).code(), "not-yours");
     s.must("oksana", step_down.clone());
     assert_eq!(drains(&mut s, 1, "oksana", Some(first)).unwrap_err().code(), "not-elevated");
-    assert_eq!(s.refused("oksana", step_down).code(), "unknown", "it is over");
+    assert_eq!(s.refused("oksana", step_down).code(), "unknown", "the elevation has ended");
     let second = elevate(&mut s, "oksana", Millis::minutes(5)).number;
     s.must("olena", DutyCommand::StepDown { elevation: second });
     assert_eq!(s.centre.elevations_of(&principal("oksana")).count(), 0);
@@ -205,7 +209,7 @@ fn alarm_keeps_start_and_acknowledgement_until_cleared() {
     let cleared = Event::Alarm(event::Alarm::Cleared { alarm: id("site-lost:lviv") });
     assert_eq!(s.events.iter().filter(|event| **event == cleared).count(), 1);
     raise(&mut s, "site-lost:lviv", true).unwrap();
-    assert_eq!(s.centre.alarms()[0].acknowledged_by, None, "it is another one");
+    assert_eq!(s.centre.alarms()[0].acknowledged_by, None, "a new alarm is not acknowledged");
 }
 
 #[test]

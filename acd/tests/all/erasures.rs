@@ -86,10 +86,14 @@ fn erased_recordings_stay_listed_for_connectors() {
     let all = (limits::ERASED_RECORDINGS_KEPT / limits::ERASED_RECORDINGS_MAX) as u128;
     (1..=all).for_each(|customer| drop(s.must("olena", named(customer))));
     assert_eq!((count(&s, 0), count(&s, 1)), (0, limits::ERASED_RECORDINGS_MAX));
-    assert_eq!(s.centre.erasures().len(), all as usize + 1, "they stay erased");
+    assert_eq!(s.centre.erasures().len(), all as usize + 1, "the customers stay erased");
     restore(&mut s);
     s.must("olena", named(all + 1));
-    assert_eq!((count(&s, 1), count(&s, 2)), (0, limits::ERASED_RECORDINGS_MAX), "the next");
+    assert_eq!(
+        (count(&s, 1), count(&s, 2)),
+        (0, limits::ERASED_RECORDINGS_MAX),
+        "the next erasure evicts the oldest recordings"
+    );
 }
 
 #[test]
@@ -165,7 +169,11 @@ fn live_conversation_is_recorded_without_erased_customer() {
     s.must("anna", write("lost card"));
     erase_caller(&mut s, &["c1"]);
     restore(&mut s);
-    assert_eq!(s.contact("c1").customers(), [CALLER], "Anna sees with whom she talks");
+    assert_eq!(
+        s.contact("c1").customers(),
+        [CALLER],
+        "Anna still sees the customer of her active call"
+    );
 
     let reference = label("kyiv:2026-12-21/c1-*");
     let recorded = ContactCommand::SetRecording { contact: contact("c1"), reference };
@@ -196,10 +204,14 @@ fn live_conversation_is_recorded_without_erased_customer() {
     assert_eq!(deleted.collect::<Vec<_>>(), [&label("kyiv:2026-12-21/c1-*")]);
     let before = s.records.len();
     s.must("anna", write("call back at 15:00"));
-    assert_eq!(s.records.len(), before, "nor is anything kept that she writes later");
+    assert_eq!(s.records.len(), before, "notes that the agent writes later are not stored either");
 
     s.pass(Millis::hours(1));
-    assert_eq!(s.contact("back").customers(), [CALLER], "she has promised a call");
+    assert_eq!(
+        s.contact("back").customers(),
+        [CALLER],
+        "the promised callback keeps the customer's number"
+    );
     s.connect("back");
     s.complete("back");
     let record = s.record("back");
@@ -236,5 +248,5 @@ fn consultation_is_recorded_under_customer_identifiers() {
 
     let mut s = asked(2);
     s.complete("ask");
-    assert!(s.record("ask").customers().is_empty(), "older programs record no such thing");
+    assert!(s.record("ask").customers().is_empty(), "older releases do not record the customer");
 }

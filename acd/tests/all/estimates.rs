@@ -23,7 +23,7 @@ fn position_counts_contacts_ahead_in_same_queue() {
     s.call("c2", "billing", "lviv");
     s.call("elsewhere", "loans", "kyiv");
     assert_eq!(s.centre.position(&contact("c2")), Some(Position { ahead: 1, waiting: 2 }));
-    assert_eq!(s.centre.position(&contact("c0")), None, "it does not wait");
+    assert_eq!(s.centre.position(&contact("c0")), None, "the contact is not waiting");
 }
 
 #[test]
@@ -74,5 +74,5 @@ fn offer_explanation_reports_winning_keys() {
     assert_eq!((with.agent.as_str(), with.site.as_str()), ("anna", "kyiv"));
     assert_eq!((with.reason.step, with.reason.grade), (0, grade(1)));
     s.complete("c0");
-    assert_eq!(s.centre.explain(&contact("c0")), None, "its record tells the rest");
+    assert_eq!(s.centre.explain(&contact("c0")), None, "a closed contact has only its record");
 }

@@ -42,7 +42,7 @@ fn revoked_principal_is_admitted_only_by_new_certificate() {
     let mut s = Scene::new();
     s.grant("petro", &[Role::Supervisor], None);
     s.must("olena", issue("petro", 1));
-    assert_eq!(good(&s, "petro"), [1, 2, 3, 4], "what was made offline is good, too");
+    assert_eq!(good(&s, "petro"), [1, 2, 3, 4], "a certificate issued offline is valid too");
     s.must("olena", revoke("petro", None));
     assert_eq!(good(&s, "petro"), []);
     let put = ConfigCommand::PutSkill { skill: skill("x"), name: label("x"), expected: None };
@@ -73,9 +73,13 @@ fn revoking_one_certificate_keeps_others() {
         s.must("olena", issue("petro", serial));
     }
     s.must("olena", revoke("petro", Some(1)));
-    assert_eq!(good(&s, "petro"), [2, 3, 4], "it does not come back as one that is not listed");
+    assert_eq!(good(&s, "petro"), [2, 3, 4], "a revoked certificate is not accepted as unlisted");
     s.must("olena", revoke("petro", Some(4)));
-    assert_eq!(good(&s, "petro"), [2, 3], "one that was made offline can be revoked by its number");
+    assert_eq!(
+        good(&s, "petro"),
+        [2, 3],
+        "a certificate issued offline can be revoked by serial number"
+    );
     s.must("olena", issue("petro", 1));
     assert_eq!(good(&s, "petro"), [1, 2, 3]);
     s.must("olena", instead("petro", 1));
@@ -99,16 +103,22 @@ fn reused_name_inherits_no_certificates() {
         let second = LogTime(s.now - 500);
         s.must("olena", ConfigCommand::DeletePrincipal { principal: vera.clone(), expected: None });
         let cut = Event::Identity { principal: vera.clone(), revoked: true };
-        assert_eq!(s.events.contains(&cut), rules == 4, "open connections end");
+        assert_eq!(s.events.contains(&cut), rules == 4, "open connections are closed");
         s.pass(Millis::minutes(1));
         s.grant("vera", &[Role::Supervisor], None);
         for serial in [1, 2] {
             let is_good = s.centre.admits_signed(&vera, serial, before);
             assert_eq!(is_good, rules == 3, "{serial}, {listed}");
         }
-        assert!(s.centre.admits_signed(&vera, 3, LogTime(s.now)), "she gets one of her own");
-        assert!(s.centre.admits_signed(&vera, 3, second), "certificates tell whole seconds");
-        assert!(!s.centre.is_revoked(&vera), "she may choose a password");
+        assert!(
+            s.centre.admits_signed(&vera, 3, LogTime(s.now)),
+            "a newly issued certificate is accepted"
+        );
+        assert!(
+            s.centre.admits_signed(&vera, 3, second),
+            "certificate times have one-second resolution"
+        );
+        assert!(!s.centre.is_revoked(&vera), "the user may still set a password");
     }
 }
 
@@ -144,7 +154,7 @@ fn reused_name_needs_listed_certificate_in_replay_cluster() {
     s.must("olena", ConfigCommand::DeletePrincipal { principal: vera.clone(), expected: None });
     assert!(s.events.contains(&Event::Identity { principal: vera.clone(), revoked: true }));
     s.grant("vera", &[Role::Supervisor], None);
-    assert_eq!(is_good(&s, 1), [false; 3], "it is the first one's");
+    assert_eq!(is_good(&s, 1), [false; 3], "the certificate belongs to the deleted principal");
     s.must("olena", invite("vera", 1));
     s.must("olena", issue("vera", 2));
     assert_eq!((is_good(&s, 1), is_good(&s, 2)), ([false; 3], [true; 3]));
@@ -166,7 +176,7 @@ fn openssh_certificate_is_invalid_after_removal_or_revocation() {
         s.grant("vera", &[Role::Supervisor], None);
         let vera = principal("vera");
         let before = LogTime(s.now);
-        assert!(s.centre.admits_by_ssh(&vera, LogTime(0)), "nobody was removed");
+        assert!(s.centre.admits_by_ssh(&vera, LogTime(0)), "no principal was removed");
         s.pass(Millis::minutes(1));
         if is_removed {
             let delete = ConfigCommand::DeletePrincipal { principal: vera.clone(), expected: None };
@@ -190,7 +200,7 @@ fn name_is_reusable_after_revocation_and_removal() {
     s.must("olena", revoke("petro", None));
     let petro = principal("petro");
     s.must("olena", ConfigCommand::DeletePrincipal { principal: petro.clone(), expected: None });
-    assert!(s.centre.is_revoked(&petro), "the provider may still know him");
+    assert!(s.centre.is_revoked(&petro), "the user may still exist at the IdP");
     let until = LogTime(s.now).plus(Millis::hours(1));
     let (roles, limits) = (Roles::of(&[Role::Viewer]), Vec::new());
     let vouch = IdentityCommand::Vouch { principal: petro.clone(), roles, limits, until };
@@ -356,12 +366,12 @@ fn ssh_key_is_valid_until_expiry_or_revocation() {
     assert_eq!(s.refused("olena", put("petro", Some(LogTime(1)))).code(), "out-of-range");
     s.must("olena", put("petro", Some(now)));
     assert_eq!(who(&s, LogTime(MORNING)).as_deref(), Some("petro"));
-    assert_eq!(who(&s, now), None, "it has expired");
+    assert_eq!(who(&s, now), None, "the credential has expired");
     s.must("olena", put("petro", None));
     s.must("olena", revoke("petro", None));
     assert_eq!(s.refused("olena", put("petro", None)).code(), "identity-revoked");
     s.must("olena", issue("petro", 2));
-    assert_eq!(who(&s, now), None, "a key that was stolen is not good again");
+    assert_eq!(who(&s, now), None, "a stolen key does not become valid again");
     s.must("olena", put("petro", None));
     assert_eq!(who(&s, now).as_deref(), Some("petro"));
     s.must("olena", IdentityCommand::DeleteSshKey { key: key.clone() });
@@ -382,7 +392,7 @@ fn api_key_is_valid_until_principal_is_revoked() {
     };
     s.must("olena", put);
     let now = LogTime(MORNING);
-    let found = s.centre.admitted_by(&key, now).expect("it is good");
+    let found = s.centre.admitted_by(&key, now).expect("the credential is valid");
     assert_eq!((found.principal.as_str(), found.name.as_str()), ("crm", "import"));
     s.must("olena", revoke("crm", None));
     assert_eq!(s.centre.admitted_by(&key, now), None);
@@ -419,14 +429,18 @@ fn session_is_valid_until_expiry_sign_out_or_revocation() {
     assert_eq!(found(&s, 1, Millis::ZERO), Some(("petro".into(), Some(noon))));
     assert_eq!(found(&s, 1, Millis::hours(3)), None);
     let sign_out = |number| DutyCommand::SignOut { session: session(number) };
-    assert_eq!(s.refused("olena", sign_out(1)).code(), "unknown", "it is somebody else's");
+    assert_eq!(
+        s.refused("olena", sign_out(1)).code(),
+        "unknown",
+        "the session belongs to another user"
+    );
     s.must("petro", sign_out(1));
     assert_eq!(found(&s, 1, Millis::ZERO), None);
     assert!(s.events.contains(&Event::Identity { principal: principal("petro"), revoked: true }));
     assert!(found(&s, 2, Millis::ZERO).is_some());
     s.must("olena", revoke("petro", None));
     s.must("olena", issue("petro", 2));
-    assert_eq!(found(&s, 2, Millis::ZERO), None, "it does not come back with a certificate");
+    assert_eq!(found(&s, 2, Millis::ZERO), None, "a new certificate does not restore the session");
     assert_eq!(s.centre.sign_ins().count(), 0);
 }
 
@@ -444,10 +458,10 @@ fn session_is_extended_while_agent_has_contact() {
         // This sign-in prunes expired sessions.
         s.must("olena", sign_in(2, LogTime(s.now).plus(SHIFT), None));
         let is_in = |s: &Scene| found(s, 1, Millis(s.now - MORNING)).is_some();
-        assert_eq!(is_in(&s), goes_on, "rules {rules}");
-        assert_eq!(found(&s, 1, Millis(2 * SHIFT.0)), None, "not for ever");
+        assert_eq!(is_in(&s), goes_on, "feature level {rules}");
+        assert_eq!(found(&s, 1, Millis(2 * SHIFT.0)), None, "the session eventually expires");
         s.end("c-1");
-        assert_eq!(is_in(&s), goes_on, "there are notes to write");
+        assert_eq!(is_in(&s), goes_on, "the agent still has notes to write");
         s.complete("c-1");
         assert!(!is_in(&s));
     }
@@ -505,10 +519,10 @@ fn sessions_are_limited_in_number_and_length() {
     }
     s.must("olena", sign_in(100, at(1), None));
     s.must("petro", sign_in(101, LogTime(MORNING).plus(Millis::days(9)), None));
-    assert_eq!(found(&s, max - 1, Millis::ZERO), None, "the first to end");
+    assert_eq!(found(&s, max - 1, Millis::ZERO), None, "the session that expires first is evicted");
     assert!(found(&s, 0, Millis::ZERO).is_some() && found(&s, 100, Millis::ZERO).is_some());
     assert_eq!(s.centre.sign_ins().count(), usize::from(max) + 1);
-    let (_, until) = found(&s, 101, Millis::ZERO).expect("it is good");
+    let (_, until) = found(&s, 101, Millis::ZERO).expect("the credential is valid");
     assert!(until.is_some_and(|until| until <= LogTime(s.now).plus(SHIFT)), "{until:?}");
     // Expired sessions are pruned at the next sign-in.
     s.pass(Millis::hours(2));
@@ -561,13 +575,20 @@ fn invitation_sets_password_once() {
     assert_eq!(s.refused("petro", choose(1)).code(), "unknown");
     s.must("olena", invite("petro", 1));
     assert!(!has_password(&s, "petro"));
-    assert_eq!(s.refused("olena", choose(1)).code(), "unknown", "it is somebody else's");
+    assert_eq!(
+        s.refused("olena", choose(1)).code(),
+        "unknown",
+        "the session belongs to another user"
+    );
     s.must("petro", choose(1));
-    let chosen = s.centre.password_of(&principal("petro")).expect("it is chosen");
+    let chosen = s.centre.password_of(&principal("petro")).expect("the password is set");
     assert_eq!(chosen.hash.as_str(), HASH);
-    let used = s.centre.invitation(&invitation(1), LogTime(s.now)).expect("it is remembered");
+    let used = s
+        .centre
+        .invitation(&invitation(1), LogTime(s.now))
+        .expect("the used invitation is retained");
     assert!(used.used && used.principal == principal("petro"));
-    assert_eq!(s.refused("petro", choose(1)).code(), "unknown", "it is used");
+    assert_eq!(s.refused("petro", choose(1)).code(), "unknown", "the invitation is already used");
     let trail = format!("{:?}", s.events);
     assert!(trail.contains("SetPassword") && trail.contains("password: None"), "{trail}");
 }
@@ -595,7 +616,10 @@ fn new_password_ends_invitations_and_keyless_sessions() {
     s.must("petro", choose(2));
     let now = LogTime(s.now);
     assert!(s.centre.invitation(&invitation(1), now).is_none());
-    assert!(s.centre.invitation(&invitation(3), now).is_some(), "it is somebody else's");
+    assert!(
+        s.centre.invitation(&invitation(3), now).is_some(),
+        "the session belongs to another user"
+    );
     assert_eq!(found(&s, 1, Millis::ZERO), None);
     assert!(found(&s, 2, Millis::ZERO).is_some() && found(&s, 3, Millis::ZERO).is_some());
 }
@@ -647,7 +671,7 @@ fn deleting_password_ends_its_sessions() {
     assert_eq!(found(&s, 1, Millis::ZERO), None);
     s.must("olena", invite("petro", 2));
     s.must("olena", delete);
-    assert_eq!(s.refused("petro", choose(2)).code(), "unknown", "it was taken back");
+    assert_eq!(s.refused("petro", choose(2)).code(), "unknown", "the invitation was revoked");
 }
 
 #[test]
@@ -677,7 +701,7 @@ fn revoked_principal_cannot_use_password() {
     assert!(!has_password(&s, "petro"));
     assert_eq!(s.refused("olena", invite("petro", 3)).code(), "identity-revoked");
     s.must("olena", issue("petro", 2));
-    assert!(!has_password(&s, "petro"), "it does not come back with a certificate");
+    assert!(!has_password(&s, "petro"), "a new certificate does not restore the session");
     assert_eq!(s.refused("petro", choose(2)).code(), "unknown");
 }
 

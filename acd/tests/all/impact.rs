@@ -48,12 +48,12 @@ fn impact_lists_site_contacts_agents_and_nodes() {
     let s = day();
     impact(&s, "lviv", |lviv| {
         assert_eq!((lviv.offered, lviv.talking, lviv.wrapping_up), (1, 1, 0));
-        assert_eq!(lviv.waiting, 1, "its media is there");
+        assert_eq!(lviv.waiting, 1, "the contact's media is at that site");
         assert_eq!(lviv.agents, AgentTally { busy: 2, not_ready: 1, ..AgentTally::default() });
         assert_eq!(lviv.nodes, [Scene::node_of("lviv")]);
         assert_eq!(lviv.site.revision, s.centre.site(&site("lviv")).unwrap().revision);
         let queues: Vec<_> = lviv.queues.iter().map(|q| q.queue.id().to_string()).collect();
-        assert_eq!(queues, ["billing", "loans"], "sales notices nothing");
+        assert_eq!(queues, ["billing", "loans"], "the sales queue is unaffected");
     });
     let board = s.centre.board();
     assert!(board.site_impact(&site("odesa"), &BTreeSet::new()).is_none());
@@ -133,7 +133,9 @@ fn load_accounts_for_agent_capacity() {
 fn contacts_of_single_site_ingress_count_as_cut_off() {
     let mut s = day();
     s.attach("edge-kyiv", "lviv");
-    impact(&s, "lviv", |lviv| assert_eq!(lviv.cut_off, 2, "those of edge-lviv"));
+    impact(&s, "lviv", |lviv| {
+        assert_eq!(lviv.cut_off, 2, "the contacts of edge-lviv are disconnected")
+    });
     impact(&s, "kyiv", |kyiv| assert_eq!(kyiv.cut_off, 0, "edge-kyiv has a stream to Lviv"));
     impact(&s, "dnipro", |dnipro| assert_eq!(dnipro.cut_off, 0));
     let foretold = impact(&s, "lviv", |lviv| lviv.cut_off);
@@ -141,7 +143,7 @@ fn contacts_of_single_site_ingress_count_as_cut_off() {
     let stranded = ["rings", "waits-in-lviv"].iter().filter(|id| s.state(id) == "stranded");
     assert_eq!(stranded.count() as u32, foretold);
     s.pass(Millis(1));
-    impact(&s, "lviv", |lviv| assert_eq!(lviv.cut_off, 0, "that has happened"));
+    impact(&s, "lviv", |lviv| assert_eq!(lviv.cut_off, 0, "the contacts are already disconnected"));
 }
 
 #[test]
@@ -151,7 +153,7 @@ fn lost_site_has_no_further_impact() {
     impact(&s, "lviv", |lviv| {
         assert_eq!((lviv.offered, lviv.agents.free, lviv.agents.busy), (0, 0, 0));
         assert_eq!(lviv.agents.unreachable, 3);
-        assert_eq!(lviv.load_now, lviv.load_then, "nobody there takes anything now");
+        assert_eq!(lviv.load_now, lviv.load_then, "no agent at the site accepts contacts now");
     });
 }
 

@@ -56,7 +56,7 @@ fn offer_is_withdrawn_when_ingress_is_lost() {
     s.detach("edge-lviv", "lviv");
     assert_eq!((s.state("c1"), s.offer_ends("c1")), ("stranded", vec![OfferEnd::IngressLost]));
     s.call("c2", "billing", "kyiv");
-    assert_eq!(s.state("c2"), "offered", "the agent is free");
+    assert_eq!(s.state("c2"), "offered", "the agent is available");
 }
 
 #[test]
@@ -84,7 +84,7 @@ fn accepted_offer_ends_if_ingress_stays_down() {
         s.pass(seconds(30));
         assert_eq!((s.state("c1"), s.offer_ends("c1")), ("stranded", vec![OfferEnd::IngressLost]));
         s.call("c2", "billing", "kyiv");
-        assert_eq!(s.state("c2"), "offered", "the agent is free");
+        assert_eq!(s.state("c2"), "offered", "the agent is available");
     }
 }
 
@@ -98,7 +98,11 @@ fn stranded_contact_closes_as_lost_ingress_at_deadline() {
     assert_eq!(s.state("c1"), "stranded");
     s.pass(Millis(1));
     assert_eq!(s.record("c1").outcome, Outcome::LostIngress);
-    assert_eq!(s.state("c2"), "stranded", "nobody is on the line: a callback waits for longer");
+    assert_eq!(
+        s.state("c2"),
+        "stranded",
+        "a callback has no live caller, so it stays stranded longer"
+    );
 }
 
 #[test]
@@ -131,7 +135,11 @@ fn reattach_returns_verdict_for_each_contact() {
     ];
     s.attach("edge-lviv", "lviv");
     assert_eq!(s.reattach("edge-lviv", &asked), verdicts);
-    assert_eq!(s.reattach("edge-lviv", &asked), verdicts, "asked again");
+    assert_eq!(
+        s.reattach("edge-lviv", &asked),
+        verdicts,
+        "a repeated reattach gets the same verdicts"
+    );
 }
 
 /// Reattaches the ingress, which claims that its customer is talking to an agent under `token`.
@@ -230,7 +238,7 @@ fn double_orphan_is_adopted_when_both_return() {
     s.lose_session("anna");
     s.detach("edge-lviv", "lviv");
     s.log_in("anna", "kyiv");
-    assert!(s.contact("c1").orphaned, "its media is still gone");
+    assert!(s.contact("c1").orphaned, "the contact's media is still gone");
     s.attach("edge-lviv", "lviv");
     s.reattach("edge-lviv", &["c1"]);
     assert!(!s.contact("c1").orphaned);
@@ -269,7 +277,7 @@ fn written_contact_moves_to_colleague_when_agent_is_lost() {
         s.lose_session("anna");
         s.enqueue(other(channel, "c2", "billing"), "lviv");
         s.pass(Millis(Millis::minutes(10).0 - 1));
-        assert_eq!(s.with("c1").as_deref(), Some("anna"), "she may have closed her laptop");
+        assert_eq!(s.with("c1").as_deref(), Some("anna"), "the agent may have closed her laptop");
         s.pass(Millis(1));
         assert_eq!(s.state("c1"), "queued");
         // Her last notes arrive when she reconnects.
@@ -279,7 +287,7 @@ fn written_contact_moves_to_colleague_when_agent_is_lost() {
         s.must("anna", late);
         s.staff("boris", "kyiv", &[("billing", 1)]);
         assert_eq!(s.with("c1").as_deref(), Some("boris"));
-        assert!(s.token("c1") < s.token("c2"), "it has kept its place");
+        assert!(s.token("c1") < s.token("c2"), "the contact keeps its queue position");
         assert_eq!(s.contact("c1").notes(), notes);
         s.connect_chat("c1");
         s.complete("c1");
@@ -323,7 +331,7 @@ fn hang_up_with_lost_agent_closes_contact() {
     s.connect("c1");
     s.lose_session("anna");
     s.hang_up("c1", "lviv");
-    assert_eq!(s.record("c1").outcome, Outcome::Handled, "nobody is there to wrap up");
+    assert_eq!(s.record("c1").outcome, Outcome::Handled, "no agent is present to wrap up");
 }
 
 #[test]

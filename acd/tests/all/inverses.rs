@@ -70,7 +70,7 @@ fn undo(s: &mut Scene, act: impl Into<Command>) {
     s.must("olena", inverse.clone());
     let after = configuration(s);
     let differs: Vec<_> = before.lines().zip(after.lines()).filter(|(a, b)| a != b).collect();
-    assert_eq!(differs, [], "{act:?}\ntaken back by\n{inverse:?}");
+    assert_eq!(differs, [], "{act:?}\nundone by\n{inverse:?}");
     assert_eq!(before.len(), after.len());
 }
 

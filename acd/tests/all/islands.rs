@@ -86,7 +86,7 @@ fn come(s: &mut Scene, agents: &[&str], calls: &[(&str, Option<OfferToken>)]) ->
 
 /// Returns all of an island's merge commands.
 fn parts(island: &Scene) -> Vec<ClusterCommand> {
-    let mut back = HandBack::new(&island.centre).expect("an island");
+    let mut back = HandBack::new(&island.centre).expect("the state is in island mode");
     let mut parts: Vec<_> = island.records.iter().filter_map(|record| back.add(record)).collect();
     parts.extend(back.rest());
     parts
@@ -149,8 +149,12 @@ fn island_keeps_conversations_and_queue_positions() {
     assert_eq!(island.contact("c2").place(), second.place());
     s.pass(Millis::minutes(20));
     island.pass(Millis::minutes(20));
-    assert_eq!((s.state("c1"), s.state("c2")), ("connected", "stranded"), "it keeps them");
-    assert_eq!(waiting(&s), 0, "they wait elsewhere");
+    assert_eq!(
+        (s.state("c1"), s.state("c2")),
+        ("connected", "stranded"),
+        "the contacts are retained"
+    );
+    assert_eq!(waiting(&s), 0, "the contacts wait elsewhere");
 
     give_back(&mut s, &mut island);
     assert_eq!(come(&mut s, &["anna"], &held), goes_on);
@@ -160,7 +164,7 @@ fn island_keeps_conversations_and_queue_positions() {
         (second.place(), second.arrived, second.entered_queue)
     );
     s.complete("c1");
-    assert!(s.record("c1").talk >= Millis::minutes(20), "it was one conversation");
+    assert!(s.record("c1").talk >= Millis::minutes(20), "talk time covers the whole conversation");
     assert_eq!(s.with("c2").as_deref(), Some("anna"));
 }
 
@@ -183,7 +187,11 @@ fn agents_logged_in_elsewhere_continue_at_their_phones_site() {
     }
     assert_eq!(come(&mut island, &["anna", "boris"], &held), goes_on);
     island.call("c2", "billing", "kyiv");
-    assert_eq!(island.with("c2").as_deref(), Some("boris"), "he is ready again by himself");
+    assert_eq!(
+        island.with("c2").as_deref(),
+        Some("boris"),
+        "the agent becomes ready again automatically"
+    );
     island.hang_up("c2", "kyiv");
     s.pass(Millis::minutes(20));
     island.pass(Millis::minutes(20));
@@ -240,7 +248,11 @@ fn site_awaiting_manual_return_keeps_its_callers() {
     come(&mut island, &[], &[("c1", None)]);
     s.caught_up("kyiv");
     s.pass(Millis::hours(13));
-    assert_eq!((s.state("c1"), waiting(&s)), ("stranded", 0), "its island serves on");
+    assert_eq!(
+        (s.state("c1"), waiting(&s)),
+        ("stranded", 0),
+        "the site's island keeps serving the contact"
+    );
 
     give_back(&mut s, &mut island);
     assert_eq!(come(&mut s, &[], &[("c1", None)]), [Verdict::Waiting]);
@@ -296,7 +308,7 @@ fn call_is_merged_from_every_stage() {
         }
         assert_eq!(island.state("c1"), there);
         island.pass(seconds(1));
-        assert_eq!(island.state("c1"), there, "an island calls nobody back");
+        assert_eq!(island.state("c1"), there, "an island places no callbacks");
         let token = island.contact("c1").stage.engagement().map(|with| with.token);
         let token = token.filter(|_| ["connected", "held"].contains(&there));
         let arrived = island.contact("c1").arrived;
@@ -329,7 +341,7 @@ fn closed_contact_is_recorded_once_where_it_ended() {
     assert_eq!(s.record("c2"), island.record("c2"));
     let morning = LogTime(MORNING / 900_000 * 900_000);
     assert_eq!(counted(&s), [(morning, 2)]);
-    let known = s.centre.given_back_by(7).expect("an island");
+    let known = s.centre.given_back_by(7).expect("the state is in island mode");
     assert_eq!((known.whole, known.closed, known.live), (true, 2, 0));
     assert_eq!(s.centre.island(), None);
     let is_of_islands = |command: &Command| {
@@ -337,7 +349,7 @@ fn closed_contact_is_recorded_once_where_it_ended() {
         matches!(command, Command::Cluster(Isolated { .. } | EndIsland { .. }))
     };
     let acts = s.audit().into_iter().filter(|act| is_of_islands(&act.command));
-    assert_eq!(acts.count(), 2, "who began and ended it");
+    assert_eq!(acts.count(), 2, "the start and end of island mode are audited");
 }
 
 #[test]
@@ -356,31 +368,31 @@ fn merge_parts_are_idempotent() {
     }
     island.call("waits", "billing", "kyiv");
     // Closed contacts are merged while the island is still serving.
-    let mut early = HandBack::new(&island.centre).expect("an island");
+    let mut early = HandBack::new(&island.centre).expect("the state is in island mode");
     let first: Vec<_> = island.records.iter().filter_map(|record| early.add(record)).collect();
     assert!(first.len() >= 2 && early.rest().is_empty());
     mend(&mut s, &mut island);
     let all = parts(&island);
     restore(&mut island);
-    assert_eq!(parts(&island), all, "also after a restart");
+    assert_eq!(parts(&island), all, "the result is the same after a restart");
     let items = |part: &ClusterCommand| match part {
         ClusterCommand::Adopt { part, items, .. } => (*part, items.clone()),
         other => panic!("{other:?}"),
     };
     assert!(first.iter().map(items).eq(all.iter().take(first.len()).map(items)));
-    let mut later = HandBack::from_part(&island.centre, 1).expect("an island");
+    let mut later = HandBack::from_part(&island.centre, 1).expect("the state is in island mode");
     let recorded = island.records.iter().filter(|record| !matches!(record, Record::Tally(_)));
     let recorded = recorded.skip(items(&all[0]).1.len());
     let mut rest: Vec<_> = recorded.filter_map(|record| later.add(record)).collect();
     rest.extend(later.rest());
-    assert_eq!(rest, all[1..], "without the records of the first one");
+    assert_eq!(rest, all[1..], "the records of the first chunk are omitted");
 
     assert_eq!(s.refused("node-1", all[1].clone()).code(), "part-missing");
     for part in &all {
         s.must("node-1", part.clone());
         let hash = s.state_hash();
         for again in &all[..2] {
-            let known = s.centre.given_back_by(7).expect("an island").next;
+            let known = s.centre.given_back_by(7).expect("the state is in island mode").next;
             if items(again).0 < known {
                 s.must("node-1", again.clone());
             }
@@ -407,7 +419,7 @@ fn island_leaves_all_other_work_to_cluster() {
     assert_eq!(
         (island.state("theirs"), closed(&island)),
         ("closed", vec![]),
-        "it has no trace of it"
+        "the island has no record of the contact"
     );
     come(&mut island, &["anna"], &[]);
     let skill =
@@ -421,7 +433,7 @@ fn island_leaves_all_other_work_to_cluster() {
 
     island.must("edge-kyiv", theirs.clone());
     island.must("olena", ends());
-    let own = island.centre.island().expect("an island");
+    let own = island.centre.island().expect("the state is in island mode");
     assert_eq!(own.ended_by, Some(principal("olena")));
     let hash = island.centre.state_hash();
     assert_eq!(island.try_as("edge-kyiv", theirs).unwrap_err().code(), "island-over");
@@ -466,7 +478,7 @@ fn agent_time_counts_once_across_leader_changes_while_suspect() {
     }
     s.lose_session("anna");
     let times = s.centre.tally().times.values().map(|time| time.available.0);
-    assert_eq!(times.sum::<u64>(), 60_000, "the rest is left to the island");
+    assert_eq!(times.sum::<u64>(), 60_000, "the island counts the remaining time");
 }
 
 #[test]
@@ -477,17 +489,20 @@ fn unused_island_is_superseded_by_later_merged_one() {
     later.now = earlier.now + 30_000;
     later.must("node-1", isolated(8));
     come(&mut later, &[], &[]);
-    assert!(!earlier.centre.is_passed_over(&s.centre), "the city may still be there");
+    assert!(!earlier.centre.is_passed_over(&s.centre), "the site may still be up");
     give_back(&mut s, &mut later);
     assert!(earlier.centre.is_passed_over(&s.centre));
     assert!(!later.centre.is_passed_over(&s.centre) && !s.centre.is_passed_over(&s.centre));
     come(&mut earlier, &[], &[]);
-    assert!(!earlier.centre.is_passed_over(&s.centre), "its connector works there");
+    assert!(
+        !earlier.centre.is_passed_over(&s.centre),
+        "the site's connector is active on the island"
+    );
     earlier.detach("edge-kyiv", "kyiv");
     assert!(earlier.centre.is_passed_over(&s.centre));
     earlier.attach("edge-lviv", "kyiv");
     earlier.must("node-1", ends());
-    assert!(!earlier.centre.is_passed_over(&s.centre), "it has the calls of another connector");
+    assert!(!earlier.centre.is_passed_over(&s.centre), "the island has another connector's calls");
 }
 
 #[test]
@@ -581,7 +596,10 @@ fn drill_report_covers_island_work_and_disconnected_calls() {
         let [known] = &islands[..] else { panic!("{islands:?}") };
         assert_eq!((known.whole, known.closed, known.live), (true, 0, 1));
         assert!(drill.deviations_of_islands(&islands).is_empty());
-        assert!(!drill.deviations_of_islands(&[]).is_empty(), "it did serve its own callers");
+        assert!(
+            !drill.deviations_of_islands(&[]).is_empty(),
+            "the island did serve its own callers"
+        );
         assert_eq!(drill.facts.parted, u32::from(is_parted));
     }
 }

@@ -53,7 +53,7 @@ fn retry_with_same_key_gets_same_id_after_expiry() {
     let first = s.must("node-1", redeem(1, 5, "lviv-2:7400"));
     let hash = s.state_hash();
     assert_eq!(s.must("node-2", redeem(1, 5, "lviv-2:7400")), first);
-    assert_eq!(s.state_hash(), hash, "nothing else happens");
+    assert_eq!(s.state_hash(), hash, "the state is otherwise unchanged");
     s.pass(HOUR);
     assert_eq!(s.must("node-2", redeem(1, 5, "lviv-2:7400")), first);
 }
@@ -81,7 +81,7 @@ fn expired_unknown_or_revoked_token_changes_nothing() {
 fn site_is_created_when_its_first_node_joins() {
     let mut s = Scene::new();
     s.must("olena", issue(1, "odesa", NodeRole::Witness));
-    assert!(s.centre.site(&site("odesa")).is_none(), "not before somebody joins");
+    assert!(s.centre.site(&site("odesa")).is_none(), "the site does not exist until a node joins");
     s.must("node-1", redeem(1, 5, "odesa:7400"));
     let odesa = s.centre.site(&site("odesa")).unwrap();
     assert_eq!((odesa.state.word(), odesa.config.leader_priority), ("active", 0));
@@ -98,7 +98,7 @@ fn address_belongs_to_one_node() {
     s.must("olena", retire(4, false));
     s.must("node-1", SiteCommand::RemoveNode { node: NodeId(4) });
     let removed = s.refused("node-1", redeem(1, 5, "lviv-2:7400"));
-    assert_eq!(removed, Rejection::TokenUsed { node: NodeId(4) }, "it does not come back");
+    assert_eq!(removed, Rejection::TokenUsed { node: NodeId(4) }, "a removed node cannot rejoin");
     // A node with a wiped disk joins as a new node.
     let anew = s.must("node-1", redeem(2, 6, "lviv-2:7400"));
     assert_eq!(anew, Reply::NodeAdded { node: NodeId(5) });
@@ -250,7 +250,7 @@ fn witness_and_retiring_node_accept_no_clients() {
     s.must("boris", log_in(lviv));
     s.must("edge-lviv", attach(lviv));
     s.must("olena", role(lviv.0, NodeRole::Witness, false));
-    assert!(!s.centre.has_connections(lviv), "whoever was there is sent away");
+    assert!(!s.centre.has_connections(lviv), "the node's connections are closed");
     assert_eq!(s.refused("boris", log_in(lviv)).code(), "wrong-node");
     assert_eq!(s.refused("edge-lviv", attach(lviv)).code(), "wrong-node");
     s.must("boris", log_in(dnipro));

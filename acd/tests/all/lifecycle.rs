@@ -78,7 +78,7 @@ fn record_has_site_agent_and_disposition() {
     assert_eq!(record.agent.as_ref().unwrap().as_str(), "anna");
     assert_eq!(record.agent_site.as_ref().unwrap().as_str(), "kyiv");
     assert_eq!(record.disposition, Some(label("refund")));
-    assert_eq!(record.resolved, Some(true), "said last");
+    assert_eq!(record.resolved, Some(true), "the last value wins");
     assert_eq!(record.recording, Some(label("s3://recordings/1")));
 }
 
@@ -181,14 +181,14 @@ fn missed_contact_keeps_its_queue_position() {
     assert_eq!((s.state("c1"), s.state("c2")), ("queued", "queued"));
     assert_eq!(s.offer_ends("c1"), [OfferEnd::Rona]);
     s.staff("boris", "lviv", &[("billing", 1)]);
-    assert_eq!(s.with("c1").as_deref(), Some("boris"), "first in line");
+    assert_eq!(s.with("c1").as_deref(), Some("boris"), "the first in line is chosen");
 }
 
 #[test]
 fn declined_contact_avoids_same_agent_during_cool_down() {
     let mut s = two_agents();
     s.call("c1", "billing", "kyiv");
-    assert_eq!(s.with("c1").as_deref(), Some("anna"), "idle for longer");
+    assert_eq!(s.with("c1").as_deref(), Some("anna"), "the longest-idle agent is chosen");
     s.decline("c1");
     assert_eq!(s.with("c1").as_deref(), Some("boris"));
     s.decline("c1");
@@ -196,7 +196,7 @@ fn declined_contact_avoids_same_agent_during_cool_down() {
     s.pass(Millis(59_999));
     assert_eq!(s.state("c1"), "queued");
     s.pass(Millis(1));
-    assert_eq!(s.with("c1").as_deref(), Some("anna"), "declined it first");
+    assert_eq!(s.with("c1").as_deref(), Some("anna"), "the agent who declined first is chosen");
 }
 
 #[test]
@@ -207,10 +207,10 @@ fn offer_is_requeued_immediately_when_agent_is_lost() {
     assert_eq!(s.with("c1").as_deref(), Some("boris"));
     s.accept("c1");
     s.lose_session("boris");
-    assert_eq!(s.state("c1"), "queued", "accepted is not connected");
+    assert_eq!(s.state("c1"), "queued", "an accepted offer is not yet connected");
     assert_eq!(s.offer_ends("c1"), [OfferEnd::AgentLost, OfferEnd::AgentLost]);
     s.log_in("anna", "lviv");
-    assert_eq!(s.with("c1").as_deref(), Some("anna"), "who is lost is not punished");
+    assert_eq!(s.with("c1").as_deref(), Some("anna"), "a disconnected agent is not penalised");
 }
 
 #[test]
@@ -235,7 +235,7 @@ fn bridge_times_out_without_report_from_ingress() {
     assert_eq!(s.state("c1"), "accepted");
     s.pass(Millis(1));
     assert_eq!(s.offer_ends("c1"), [OfferEnd::BridgeTimeout]);
-    assert_eq!(s.with("c1").as_deref(), Some("boris"), "anna cools down");
+    assert_eq!(s.with("c1").as_deref(), Some("boris"), "Anna is in cooldown");
 }
 
 // -- Conversation ---------------------------------------------------------------------------------
@@ -353,12 +353,12 @@ fn transfer_keeps_arrival_and_restarts_steps() {
     assert_eq!((s.contact("c1").arrived, s.contact("c1").transfers), (arrived, 1));
     assert_eq!(s.contact("c2").step, 1);
     s.staff("boris", "lviv", &[("loans", 1)]);
-    assert_eq!(s.with("c1").as_deref(), Some("boris"), "arrived first");
+    assert_eq!(s.with("c1").as_deref(), Some("boris"), "the earliest arrival is served first");
     s.pass(seconds(10));
     s.connect("c1");
     s.pass(seconds(5));
     s.complete("c1");
-    assert_eq!(s.record("c1").talk, seconds(65), "with both agents");
+    assert_eq!(s.record("c1").talk, seconds(65), "talk time covers both agents");
 }
 
 #[test]
@@ -370,7 +370,7 @@ fn transfer_to_agent_waits_for_that_agent() {
     s.connect("c2");
     assert_eq!(s.with("c2").as_deref(), Some("boris"));
     s.transfer("c1", to_agent("boris"));
-    assert_eq!(s.state("c1"), "queued", "anna is free but was not asked for");
+    assert_eq!(s.state("c1"), "queued", "Anna is available but is not the target");
     s.complete("c2");
     assert_eq!(s.with("c1").as_deref(), Some("boris"));
     assert!(s.reason("c1").preferred);
@@ -401,7 +401,7 @@ fn consultation_is_second_contact_linked_to_parent() {
     s.connect("c1-ask");
     s.complete("c1-ask");
     assert_eq!(s.record("c1-ask").consult_of, Some(contact("c1")));
-    assert_eq!(s.state("c1"), "connected", "the customer is still there");
+    assert_eq!(s.state("c1"), "connected", "the customer is still connected");
 }
 
 #[test]
@@ -476,10 +476,10 @@ fn token_identifies_exactly_one_offer() {
     let first = s.token("c1");
     s.decline("c1");
     let second = s.token("c1");
-    assert!(second > first, "a token is never used again");
+    assert!(second > first, "a token is never reused");
     let stale = WorkCommand::Accept { contact: contact("c1"), token: first };
     assert_eq!(s.refused("anna", stale).code(), "stale-token");
-    assert_eq!(s.with("c1").as_deref(), Some("boris"), "not disturbed");
+    assert_eq!(s.with("c1").as_deref(), Some("boris"), "the contact is unaffected");
 }
 
 #[test]

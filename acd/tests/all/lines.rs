@@ -58,12 +58,12 @@ fn callback_waits_until_inbound_call_ends() {
     comes(&mut s, Channel::Callback, "back", "support", ANN, "kyiv");
     comes(&mut s, Channel::Voice, "call", "sales", ANN, "lviv");
     s.staff("anna", "kyiv", &[("support", 1), ("sales", 1)]);
-    assert_eq!(s.with("call").as_deref(), Some("anna"), "the callback has waited for longer");
+    assert_eq!(s.with("call").as_deref(), Some("anna"), "the callback has waited longer");
     s.staff("petro", "kyiv", &[("support", 1)]);
     assert_eq!(s.state("back"), "scheduled");
     s.connect("call");
     s.pass(Millis::minutes(25));
-    assert_eq!(s.state("back"), "scheduled", "they talk for long");
+    assert_eq!(s.state("back"), "scheduled", "the customer is still in a long call");
     s.hang_up("call", "lviv");
     s.pass(seconds(1));
     assert_eq!(s.with("back").as_deref(), Some("petro"));
@@ -103,7 +103,11 @@ fn two_callbacks_to_one_customer_are_made_sequentially() {
     assert_eq!((s.state("one"), s.state("two")), ("scheduled", "offered"));
     s.connect("two");
     s.pass(Millis::hours(1));
-    assert_eq!(s.state("one"), "scheduled", "its pause is over, and they talk");
+    assert_eq!(
+        s.state("one"),
+        "scheduled",
+        "the retry delay has passed, but the customer is in a call"
+    );
     s.complete("two");
     s.pass(limits::SURVEY_FOR);
     assert_eq!(s.state("one"), "offered");
@@ -207,7 +211,7 @@ fn callback_is_delayed_after_orphaned_conversation() {
     s.detach("edge-kyiv", "kyiv");
     s.pass(Millis::minutes(10));
     assert_eq!(s.record("call").outcome, acd::record::Outcome::Orphaned);
-    assert_eq!(s.state("back"), "scheduled", "they may talk on");
+    assert_eq!(s.state("back"), "scheduled", "the customer may still be in a call");
     s.pass(limits::ON_THE_LINE_FOR);
     assert_eq!(s.with("back").as_deref(), Some("petro"));
 }
@@ -217,7 +221,7 @@ fn callback_proceeds_when_returning_connector_reports_hang_up() {
     let mut s = to_be_called_back();
     s.detach("edge-kyiv", "kyiv");
     s.pass(Millis::minutes(9));
-    assert_eq!(s.state("back"), "scheduled", "they may talk on");
+    assert_eq!(s.state("back"), "scheduled", "the customer may still be in a call");
     s.attach("edge-kyiv", "kyiv");
     s.hang_up("call", "kyiv");
     s.pass(seconds(1));
@@ -341,7 +345,7 @@ fn agents_sharing_phone_get_one_call_at_a_time() {
     s.call("c2", "support", "lviv");
     s.enqueue(other(Channel::Chat, "chat", "support"), "kyiv");
     assert_eq!(s.with("c1").as_deref(), Some("anna"));
-    assert_eq!(s.with("chat").as_deref(), Some("lena"), "which needs no phone");
+    assert_eq!(s.with("chat").as_deref(), Some("lena"), "a chat needs no phone");
     s.connect_chat("chat");
     s.complete("chat");
     assert_eq!(s.state("c2"), "queued");
@@ -356,7 +360,7 @@ fn agents_sharing_phone_get_one_call_at_a_time() {
             alone: false,
         },
     );
-    assert_eq!(s.with("c2").as_deref(), Some("lena"), "at another phone");
+    assert_eq!(s.with("c2").as_deref(), Some("lena"), "the agent uses another phone");
     s.call("c3", "support", "kyiv");
     s.complete("c1");
     assert_eq!(s.with("c3").as_deref(), Some("anna"));
@@ -426,10 +430,14 @@ fn monitoring_is_rejected_at_phone_with_agent_call() {
     let busy = |id: &str| [(); 2].map(|()| Err(Rejection::AgentBusy { agent: id.into() }));
     let mut s = two_at_a_phone(4);
     let before = s.state_hash();
-    assert_eq!(listens_at(&mut s, phone("201", "kyiv")), busy("anna"), "Lena's, too");
+    assert_eq!(listens_at(&mut s, phone("201", "kyiv")), busy("anna"), "Lena's phone is busy too");
     assert_eq!(s.state_hash(), before);
     assert_eq!(listens_at(&mut s, phone("202", "kyiv")), [Ok(()), Ok(())]);
-    assert_eq!(listens_at(&mut s, phone("201", "lviv")), [Ok(()), Ok(())], "it is another one");
+    assert_eq!(
+        listens_at(&mut s, phone("201", "lviv")),
+        [Ok(()), Ok(())],
+        "a new alarm is not acknowledged"
+    );
     // The call is offered to Petro, whose phone is about to ring.
     s.call("next", "support", "lviv");
     assert_eq!(s.with("next").as_deref(), Some("petro"));
@@ -439,7 +447,11 @@ fn monitoring_is_rejected_at_phone_with_agent_call() {
     // An external number is the same phone from every site.
     put_phone(&mut s, "anna", phone("+380501234567", "kyiv"));
     assert_eq!(listens_at(&mut s, phone("+380501234567", "lviv")), busy("anna"));
-    assert_eq!(listens_at(&mut s, phone("201", "kyiv")), busy("anna"), "she still talks there");
+    assert_eq!(
+        listens_at(&mut s, phone("201", "kyiv")),
+        busy("anna"),
+        "the agent is still in a call on that phone"
+    );
 }
 
 #[test]
@@ -457,7 +469,7 @@ fn listener_is_notified_whether_phone_rings() {
         let told = ContactEvent::ListenerCalled { phone: phone.clone(), outcome };
         assert_eq!(s.history(id).last(), Some(&&told));
     }
-    assert_eq!(s.state_hash(), before, "it changes nothing");
+    assert_eq!(s.state_hash(), before, "the state is unchanged");
 }
 
 #[test]
@@ -548,5 +560,5 @@ fn busy_checks_are_disabled_before_level_4() {
     s.connect("call");
     s.complete("call");
     s.call("next", "sales", "kyiv");
-    assert_eq!(s.state("next"), "queued", "whoever is free shares the phone");
+    assert_eq!(s.state("next"), "queued", "the available agent shares the busy phone");
 }

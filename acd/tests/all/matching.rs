@@ -64,7 +64,7 @@ fn longest_idle_orders_by_time_of_becoming_available() {
     s.staff("boris", "kyiv", &[("billing", 1)]);
     assert_eq!(serve(&mut s, "c1", 60), "anna");
     assert_eq!(serve(&mut s, "c2", 1), "boris");
-    assert_eq!(serve(&mut s, "c3", 1), "anna", "free since before boris");
+    assert_eq!(serve(&mut s, "c3", 1), "anna", "Anna has been idle longer than Boris");
 }
 
 #[test]
@@ -94,7 +94,7 @@ fn most_skilled_orders_by_levels_of_required_skills() {
     s.call("c2", "billing", "kyiv");
     assert_eq!(s.with("c2").as_deref(), Some("anna"));
     s.call("c3", "billing", "kyiv");
-    assert_eq!(s.state("c3"), "queued", "clara does not speak well enough");
+    assert_eq!(s.state("c3"), "queued", "Clara's language level is too low");
 }
 
 #[test]
@@ -155,9 +155,13 @@ fn head_start_advances_contact_by_exactly_its_duration() {
     s.pass(Millis(89_999));
     s.enqueue(Enqueue { priority: priority(2), ..call("best", "billing") }, "kyiv");
     s.staff("anna", "kyiv", &[("billing", 1)]);
-    assert_eq!(s.with("c1").as_deref(), Some("anna"), "the same instant, a smaller number");
+    assert_eq!(s.with("c1").as_deref(), Some("anna"), "the lower number breaks a tie");
     s.staff("boris", "kyiv", &[("billing", 1)]);
-    assert_eq!(s.with("best").as_deref(), Some("boris"), "as if it had come 90 s ago");
+    assert_eq!(
+        s.with("best").as_deref(),
+        Some("boris"),
+        "the contact ranks as if it arrived 90 s ago"
+    );
 }
 
 #[test]
@@ -204,7 +208,11 @@ fn contact_requirements_apply_in_every_step() {
     speaks_french(&mut s, "boris", 4);
     assert_eq!(s.state("c1"), "queued");
     speaks_french(&mut s, "boris", 5);
-    assert_eq!(s.with("c1").as_deref(), Some("boris"), "as soon as the skill is there");
+    assert_eq!(
+        s.with("c1").as_deref(),
+        Some("boris"),
+        "offered as soon as the agent has the skill"
+    );
 }
 
 #[test]
@@ -276,5 +284,5 @@ fn best_of_simultaneously_freed_agents_gets_contact() {
     s.call("c1", "billing", "kyiv");
     assert_eq!(s.state("c1"), "queued");
     s.must("node-1", SiteCommand::Heard { site: site("lviv") });
-    assert_eq!(s.with("c1").as_deref(), Some("first"), "not who is idle longest");
+    assert_eq!(s.with("c1").as_deref(), Some("first"), "the longest-idle agent is not chosen");
 }

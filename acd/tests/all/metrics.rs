@@ -78,7 +78,7 @@ fn answered_call_counts_once_for_queue_site_and_agent() {
     assert_eq!(counts(&day), all);
     assert_eq!((day.wait_ms, day.wait_max_ms), (4_000, 4_000));
     assert_eq!((day.talk_ms, day.hold_ms, day.wrap_up_ms), (60_000, 7_000, 10_000));
-    assert_eq!(day.wait_histogram[0], 1, "up to 5 s");
+    assert_eq!(day.wait_histogram[0], 1, "the wait is in the bucket up to 5 s");
     assert_eq!((site_day(&s, "kyiv"), site_day(&s, "lviv")), (day, QueueCounters::default()));
     let anna = agent_day(&s, "anna");
     assert_eq!((anna.answered, anna.handled), (1, 1));
@@ -98,7 +98,7 @@ fn abandon_counts_with_its_wait_at_media_site() {
     let expected =
         [("offered", 3), ("abandoned", 3), ("abandoned in target", 2), ("short abandons", 1)];
     assert_eq!(counts(&day), expected);
-    assert_eq!(day.abandon_rate(), Ratio::new(2, 3), "short ones apart");
+    assert_eq!(day.abandon_rate(), Ratio::new(2, 3), "short abandons are excluded");
     assert_eq!(site_day(&s, "lviv"), day);
 }
 
@@ -113,7 +113,7 @@ fn rona_does_not_count_as_second_offered() {
     s.pass(seconds(5));
     s.connect("c1");
     assert_eq!(counts(&queue_day(&s, "billing")), [("offered", 1), ("answered", 1), ("rona", 1)]);
-    assert_eq!(queue_day(&s, "billing").wait_ms, 25_000, "ringing was waiting");
+    assert_eq!(queue_day(&s, "billing").wait_ms, 25_000, "ring time counts as wait time");
 }
 
 #[test]
@@ -207,11 +207,11 @@ fn overflow_from_closed_queue_does_not_lower_service_level() {
         s.pass(seconds(1));
         s.call("c1", "billing", "kyiv");
         let day = queue_day(&s, "billing");
-        assert_eq!((day.overflowed, day.closed), (1, closed), "rules {rules}");
+        assert_eq!((day.overflowed, day.closed), (1, closed), "feature level {rules}");
         assert_eq!(day.served(), 1 - closed);
         s.hang_up("c1", "kyiv");
         let tally = s.centre.tally().rows.iter().map(|(_, sums)| sums.contacts.closed);
-        assert_eq!(tally.max(), Some(closed), "rules {rules}");
+        assert_eq!(tally.max(), Some(closed), "feature level {rules}");
         // A long history is counted chunk by chunk.
         s.staff("anna", "kyiv", &[("sales", 1)]);
         s.call("c2", "billing", "kyiv");
@@ -222,7 +222,7 @@ fn overflow_from_closed_queue_does_not_lower_service_level() {
         }
         assert!(s.contact("c2").way.passages().is_some());
         let tally = s.centre.tally().rows.iter().map(|(_, sums)| sums.contacts.closed);
-        assert_eq!(tally.max(), Some(2 * closed), "rules {rules}");
+        assert_eq!(tally.max(), Some(2 * closed), "feature level {rules}");
     }
 }
 
@@ -236,9 +236,9 @@ fn closed_counter_is_unused_before_level_4() {
         s.pass(seconds(1));
         s.call("c1", "billing", "kyiv");
         let closed = |counters: &QueueCounters| counters.closed;
-        assert_eq!(closed(&queue_day(&s, "billing")), expected, "rules {rules}");
+        assert_eq!(closed(&queue_day(&s, "billing")), expected, "feature level {rules}");
         let tally = s.centre.tally().rows.iter().map(|(_, sums)| closed(&sums.contacts));
-        assert_eq!(tally.max(), Some(expected), "rules {rules}");
+        assert_eq!(tally.max(), Some(expected), "feature level {rules}");
     }
 }
 
@@ -335,7 +335,11 @@ fn handling_time_and_occupancy() {
     }
     assert_eq!(queue_day(&s, "billing").aht_ms().scaled(1), Some(95_000), "60 + 15 + 20 s");
     let anna = agent_day(&s, "anna");
-    assert_eq!((anna.handling_ms, anna.available_ms), (200_000, 100_000), "ringing is handling");
+    assert_eq!(
+        (anna.handling_ms, anna.available_ms),
+        (200_000, 100_000),
+        "ring time counts as handling time"
+    );
     assert_eq!(anna.occupancy().per_mille(), Some(667));
 }
 
@@ -370,7 +374,7 @@ fn wait_counts_in_interval_in_which_it_ended() {
     assert_eq!((block(&s).previous.offered, block(&s).interval.offered), (1, 0));
     assert_eq!(block(&s).today.offered, 1);
     s.pass(Millis::days(1));
-    assert_eq!(block(&s).today.offered, 0, "a new day");
+    assert_eq!(block(&s).today.offered, 0, "counters reset on a new day");
 }
 
 #[test]

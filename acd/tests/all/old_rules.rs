@@ -27,7 +27,10 @@ fn logs(file: Vec<u8>) -> Vec<Vec<Bytes>> {
         let length = rest.split_to(4);
         match u32::from_be_bytes(length[..].try_into().expect("four bytes")) {
             0 => logs.push(Vec::new()),
-            length => logs.last_mut().expect("there is one").push(rest.split_to(length as usize)),
+            length => logs
+                .last_mut()
+                .expect("at least one element exists")
+                .push(rest.split_to(length as usize)),
         }
     }
     logs
@@ -61,7 +64,7 @@ fn level_4_logs_replay_as_released() {
 
 fn check(version: u32) {
     let folder = format!("{}/tests/all/rules_{version}", env!("CARGO_MANIFEST_DIR"));
-    let read = |file: &str| std::fs::read(format!("{folder}/{file}")).expect("it is there");
+    let read = |file: &str| std::fs::read(format!("{folder}/{file}")).expect("the entry exists");
     let found: String = logs(read("log")).iter().map(|log| play(log, version)).collect();
     assert_eq!(found.as_bytes(), read("expected"), "{found}");
 }
@@ -74,7 +77,7 @@ fn check(version: u32) {
 #[test]
 fn level_3_cluster_reaches_released_state() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/all/rules_3/cluster");
-    let parts = logs(std::fs::read(path).expect("it is there"));
+    let parts = logs(std::fs::read(path).expect("the entry exists"));
     assert_eq!(parts.len(), 2);
     let mut centre = Centre::new();
     // Each part is preceded by Raft-internal entries.

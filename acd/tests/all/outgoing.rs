@@ -104,7 +104,11 @@ fn agents_see_history_of_own_queues_by_default() {
         *of = queue("clinic");
     }
     s.must("anna", call);
-    assert_eq!(seen(&s, "out"), [true, false], "whoever calls for a queue does not serve it");
+    assert_eq!(
+        seen(&s, "out"),
+        [true, false],
+        "an outbound call for a queue does not count as serving it"
+    );
     for (past_for, is_seen) in [(PastFor::Everybody, true), (PastFor::Nobody, false)] {
         let mut clinic = WholeQueue::from(queue_config("clinic"));
         clinic.options.past_for = past_for;
@@ -132,7 +136,7 @@ fn outbound_call_is_assigned_to_agent_immediately() {
         })
         .collect();
     assert_eq!(told, ["Outgoing edge-kyiv", "offered", "anna: false", "accepted"]);
-    assert_eq!(s.must("anna", calling("anna", "out")), reply, "a repeat calls once");
+    assert_eq!(s.must("anna", calling("anna", "out")), reply, "a retry places no second call");
     s.call("in", "support", "kyiv");
     assert_eq!(s.with("in").as_deref(), Some("petro"), "Anna gets no offers");
     s.bridge("out");
@@ -170,7 +174,7 @@ fn outbound_calls_have_separate_counters() {
     }
     assert_eq!(queue.metrics.today, Default::default());
     assert_eq!((agent.metrics.today.answered, agent.metrics.today.handled), (0, 0));
-    assert_eq!(agent.metrics.today.handling_ms, 105_000, "she was busy all the same");
+    assert_eq!(agent.metrics.today.handling_ms, 105_000, "the time still counts as handling time");
 }
 
 #[test]
@@ -318,7 +322,7 @@ fn external_transfer_releases_caller_and_starts_wrap_up() {
     assert_eq!(s.state("in"), "wrap-up");
     assert_eq!(s.must(&who, transfer.clone()), Reply::Done, "a repeat");
     s.complete("in");
-    assert_eq!(s.must(&who, transfer), Reply::Done, "and after the end");
+    assert_eq!(s.must(&who, transfer), Reply::Done, "a retry also succeeds after the call ends");
     assert_eq!(
         (s.record("in").outcome, s.record("in").answered.is_some()),
         (Outcome::PassedOut, true)

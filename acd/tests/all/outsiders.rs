@@ -42,14 +42,14 @@ fn agent_keeps_customer_during_external_consultation() {
     assert_eq!((s.state("ask"), s.with("ask").as_deref()), ("accepted", Some("anna")));
     assert_eq!((s.state("cust"), s.contact("ask").channel), ("connected", Channel::Outgoing));
     let rings = |what: &&ContactEvent| matches!(what, ContactEvent::Ring { .. });
-    assert!(!s.history("ask").iter().any(rings), "she is on the phone already");
+    assert!(!s.history("ask").iter().any(rings), "the agent is already in a call");
     s.bridge("ask");
     s.hold("ask");
     s.retrieve("ask");
     s.end("ask");
     assert_eq!((s.state("ask"), s.state("cust")), ("closed", "connected"));
     let anna = s.centre.agent(&agent("anna")).unwrap();
-    assert!(anna.outgoing.is_none(), "it is no call to a customer");
+    assert!(anna.outgoing.is_none(), "the call is not an outbound customer call");
 }
 
 #[test]

@@ -33,7 +33,7 @@ fn consulted_colleague_takes_over_immediately() {
     let mut s = consulted();
     s.transfer("cust", to_agent("petro"));
     assert_eq!((s.with("cust").as_deref(), s.state("cust")), (Some("petro"), "accepted"));
-    assert_eq!(s.state("ask"), "closed", "the question is answered");
+    assert_eq!(s.state("ask"), "closed", "the consultation is closed");
     // If the bridge fails, the customer returns to their queue position.
     let place = s.contact("cust").effective;
     s.bridge_fails("cust");
@@ -57,7 +57,7 @@ fn transferring_agent_wraps_up_and_can_set_disposition() {
     let busy = |s: &Scene| s.centre.agent(&agent("anna")).unwrap().is_busy();
     assert!(busy(&s));
     s.call("next", "support", "kyiv");
-    assert_eq!(s.with("next").as_deref(), Some("olha"), "Anna wraps up");
+    assert_eq!(s.with("next").as_deref(), Some("olha"), "Anna is in wrap-up");
     s.hang_up("next", "kyiv");
     let note = |words: &str| WorkCommand::SetDisposition {
         contact: contact("cust"),
@@ -140,7 +140,7 @@ fn pending_break_starts_after_transfer_wrap_up() {
     let mut s = consulted();
     s.not_ready("anna", "lunch");
     s.transfer("cust", to_agent("petro"));
-    assert_eq!(s.presence("anna"), &Presence::Ready, "still at work");
+    assert_eq!(s.presence("anna"), &Presence::Ready, "the agent is still ready");
     s.complete_passed_on("anna", "cust");
     assert_eq!(s.presence("anna").word(), "not-ready");
 }
@@ -257,10 +257,10 @@ fn transfer_wrap_up_survives_brief_session_loss() {
     s.pass(seconds(5));
     let command = AgentCommand::LogIn { agent: agent("anna"), node: Scene::node_of("kyiv") };
     let Reply::LoggedIn { work, .. } = s.must("anna", command) else { panic!("not logged in") };
-    assert_eq!(work.len(), 1, "it is on the desktop again");
+    assert_eq!(work.len(), 1, "the contact is back on the desktop");
     s.not_ready("olha", "lunch");
     s.call("next", "support", "kyiv");
-    assert_eq!(s.state("next"), "queued", "Anna wraps up");
+    assert_eq!(s.state("next"), "queued", "Anna is in wrap-up");
     s.complete_passed_on("anna", "cust");
     assert_eq!(s.with("next").as_deref(), Some("anna"));
 }
@@ -330,7 +330,11 @@ fn consultation_never_becomes_callback() {
     assert_eq!(s.record("ask").outcome, Outcome::WaitedTooLong);
     s.call("next", "support", "kyiv");
     s.pass(seconds(60));
-    assert_eq!(s.contact("next").channel, Channel::Callback, "customers are");
+    assert_eq!(
+        s.contact("next").channel,
+        Channel::Callback,
+        "customers, unlike consultations, overflow to a callback"
+    );
 }
 
 #[test]
@@ -361,7 +365,7 @@ fn last_disposition_wins_and_first_is_also_kept() {
     assert_eq!(noted, (Some(label("paid the bill")), Some(true)));
     let (disposition, resolved) = (label("passed on"), Some(false));
     assert_eq!(beside.what, Amended::Disposition { disposition, resolved });
-    assert_eq!(record.wrap_up, seconds(25 + 10), "of both agents");
+    assert_eq!(record.wrap_up, seconds(25 + 10), "wrap-up time covers both agents");
 }
 
 /// Sets an agent's notes on the contact.
@@ -421,7 +425,7 @@ fn notes_written_after_close_are_recorded() {
     write(&mut s, "petro", last, "wrong customer");
     write(&mut s, "petro", last, "");
     s.complete("cust");
-    assert_eq!(s.record("cust").notes, None, "they were deleted");
+    assert_eq!(s.record("cust").notes, None, "the notes were deleted");
     for (who, token) in [("anna", first), ("petro", last)] {
         let before = s.events.len();
         write(&mut s, who, token, "call back at 15:00");

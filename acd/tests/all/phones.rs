@@ -75,7 +75,7 @@ fn phone_rings_after_agent_accepts() {
     s.must("olena", put_phone("anna", None));
     s.call("c2", "billing", "lviv");
     s.connect("c2");
-    assert!(rung(&s, "c2").is_empty(), "there is none");
+    assert!(rung(&s, "c2").is_empty(), "no phone rings");
 }
 
 #[test]
@@ -84,7 +84,7 @@ fn phone_only_agent_accepts_by_answering() {
     s.call("c1", "billing", "lviv");
     assert_eq!(rung(&s, "c1"), ["201@kyiv offered"]);
     s.connect("c1");
-    assert_eq!(rung(&s, "c1").len(), 1, "once for an offer");
+    assert_eq!(rung(&s, "c1").len(), 1, "the phone rings once per offer");
 }
 
 #[test]
@@ -107,7 +107,11 @@ fn session_phone_applies_until_agent_is_offline() {
     s.lose_session("anna");
     s.log_in("anna", "dnipro");
     s.call("c1", "billing", "kyiv");
-    assert_eq!(rung(&s, "c1"), ["+380501112233@lviv offered"], "a new session takes it over");
+    assert_eq!(
+        rung(&s, "c1"),
+        ["+380501112233@lviv offered"],
+        "a new session takes over the offer"
+    );
     s.connect("c1");
     s.complete("c1");
     s.log_out("anna");
@@ -241,7 +245,7 @@ fn phone_rings_for_next_caller_with_ring_again() {
     assert_eq!(*s.presence("anna"), Presence::Ready);
     assert_eq!((s.state("c1"), s.contact("c1").place()), ("queued", place));
     s.call("c2", "billing", "kyiv");
-    assert_eq!((s.state("c1"), s.state("c2")), ("queued", "offered"), "c1 cools down");
+    assert_eq!((s.state("c1"), s.state("c2")), ("queued", "offered"), "c1 is in cooldown");
     s.pass(seconds(20));
     assert_eq!(*s.presence("anna"), Presence::Ready);
     assert_eq!(s.offer_ends("c2"), [OfferEnd::Rona]);
@@ -263,7 +267,7 @@ fn off_or_unreachable_phone_gets_no_more_callers() {
     s.must("edge-lviv", report);
     assert_eq!((s.state("c2"), s.presence("anna")), ("queued", &Presence::Ready));
     s.call("c3", "billing", "kyiv");
-    assert_eq!(s.state("c3"), "offered", "from there she is reached");
+    assert_eq!(s.state("c3"), "offered", "the agent is reachable from that site");
 }
 
 #[test]
@@ -277,7 +281,7 @@ fn unreachable_remote_phone_does_not_block_agents_site() {
     let report = ContactCommand::BridgeFailedBecause { contact: id, token: s.token("c1"), why };
     s.must("edge-dnipro", report);
     assert_eq!(*s.presence("anna"), Presence::NotReady(NotReadyReason::PhoneOff));
-    assert_eq!(s.state("c1"), "offered", "to Borys: Kyiv is reached");
+    assert_eq!(s.state("c1"), "offered", "offered to Borys because Kyiv is reachable");
 }
 
 #[test]
@@ -388,7 +392,7 @@ fn transfer_waits_for_colleague_on_other_call() {
     s.staff("borys", "kyiv", &[("billing", 1)]);
     s.must("desk", in_use("borys", true));
     s.transfer("c1", to_agent("borys"));
-    assert_eq!(s.state("c1"), "queued", "Anna is free");
+    assert_eq!(s.state("c1"), "queued", "Anna is available");
     s.must("desk", in_use("borys", false));
     assert_eq!(s.with("c1").as_deref(), Some("borys"));
 }
@@ -474,7 +478,7 @@ fn a_supervisor_listens_to_a_conversation_and_says_why() {
     s.connect("c1");
     let before = s.state_hash();
     s.submit(listen(Some("training"))).unwrap();
-    assert_eq!(s.state_hash(), before, "it changes nothing");
+    assert_eq!(s.state_hash(), before, "the state is unchanged");
     s.hold("c1");
     s.submit(listen(Some("training"))).unwrap();
     s.retrieve("c1");

@@ -48,7 +48,7 @@ fn busy_preferred_agent_is_awaited_until_timeout() {
     let mut s = boris_talks();
     s.enqueue(wants("boris", "c1", Some(seconds(10))), "kyiv");
     s.pass(Millis(9_999));
-    assert_eq!(s.state("c1"), "queued", "anna is free all the time");
+    assert_eq!(s.state("c1"), "queued", "the contact waits although Anna is available");
     s.pass(Millis(1));
     assert_eq!(s.with("c1").as_deref(), Some("anna"));
     let given_up = ContactEvent::PreferredGivenUp { agent: agent("boris") };

@@ -129,7 +129,7 @@ fn preview_predicts_fate_of_next_arrivals() {
     s.put_queue(QueueConfig { length_max: 1, ..config("loans", &[Voice], Overflow::Reject) });
     s.call("c1", "loans", "kyiv");
     s.must("olena", close("loans"));
-    assert_eq!(reopened(&s, "loans"), [at("loans", &[], Overflow::Reject)], "it is full");
+    assert_eq!(reopened(&s, "loans"), [at("loans", &[], Overflow::Reject)], "the queue is full");
 }
 
 #[test]
@@ -238,5 +238,9 @@ fn preview_predicts_fate_of_agents_and_their_contacts() {
     assert_eq!(agents(&s, rest("borys")), fate("borys", "not-ready", false, 0));
     assert_eq!(agents(&s, AgentCommand::SetReady { agent: agent("borys") }), []);
     s.lose_session("anna");
-    assert_eq!(agents(&s, log_out("anna")), fate("anna", "offline", false, 1), "as it does now");
+    assert_eq!(
+        agents(&s, log_out("anna")),
+        fate("anna", "offline", false, 1),
+        "the preview matches the current behaviour"
+    );
 }

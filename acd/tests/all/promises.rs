@@ -40,7 +40,7 @@ fn promised_callback_waits_until_due_then_for_promising_agent() {
     let promised = promise(&s, "cust", None);
     let reply = s.must("anna", promised.clone());
     s.complete("cust");
-    assert_eq!(s.must("anna", promised), reply, "a repeat promises no second call");
+    assert_eq!(s.must("anna", promised), reply, "a retry schedules no second callback");
     s.hang_up("back", "kyiv");
     s.pass(Millis::minutes(59));
     assert_eq!(s.state("back"), "scheduled");
@@ -127,14 +127,14 @@ fn invalid_callback_promises_are_rejected() {
 
     s.call("next", "billing", "kyiv");
     let early = promise(&s, "next", None);
-    assert_eq!(s.refused("petro", early).code(), "wrong-state", "nobody has spoken yet");
+    assert_eq!(s.refused("petro", early).code(), "wrong-state", "the call is not connected yet");
     s.hang_up("next", "kyiv");
     s.must("edge-kyiv", ContactCommand::WithdrawCallback { contact: contact("back") });
     s.pass(Millis::minutes(6));
     s.consult("cust", "ask", to_agent("petro"));
     s.connect("ask");
     let asked = promise(&s, "ask", None);
-    assert_eq!(s.refused("petro", asked).code(), "wrong-state", "a colleague is no customer");
+    assert_eq!(s.refused("petro", asked).code(), "wrong-state", "a colleague is not a customer");
 
     let channels = Channels::of(&[Channel::Voice]);
     s.put_queue(QueueConfig { channels, ..queue_config("billing") });

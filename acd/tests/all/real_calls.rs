@@ -187,7 +187,7 @@ type Figures = [u64; 7];
 #[test]
 fn reports_match_real_call_data() {
     let file = env::var_os("QUORUMCALL_CALLS").map(fs::read_to_string);
-    let file = file.map(|file| file.expect("the file that QUORUMCALL_CALLS names"));
+    let file = file.map(|file| file.expect("the file named by QUORUMCALL_CALLS is readable"));
     let Some(file) = file.filter(|file| file.starts_with("vru+line\t")) else {
         // Write directly, because the harness captures `eprintln!` in passing tests.
         let why = "QUORUMCALL_CALLS names no table of the Anonymous Bank's calls";

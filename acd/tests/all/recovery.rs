@@ -84,7 +84,7 @@ fn recovery_disconnects_clients_and_keeps_queue_positions() {
     s.must("node-1", recovered(7, 1, "kyiv"));
     assert!(matches!(s.presence("anna"), acd::agent::Presence::Unreachable { .. }));
     assert_eq!(s.state("c1"), "connected", "the talk path may be up");
-    assert_eq!(s.state("c2"), "stranded", "its front end has no stream to any node");
+    assert_eq!(s.state("c2"), "stranded", "the contact's ingress has no stream to any node");
     assert_eq!(s.contact("c2").place(), arrival);
     s.centre.check_invariants().unwrap();
 }
@@ -156,7 +156,7 @@ fn downtime_after_recovery_counts_as_gap() {
     s.now += Millis::days(2).0;
     s.must("node-1", ClusterCommand::TermStarted { leader: NodeId(1), gap: Millis::days(2) });
     assert!(matches!(s.presence("anna"), acd::agent::Presence::Unreachable { .. }));
-    assert_eq!(s.state("c1"), "connected", "nobody ended it for want of an answer");
+    assert_eq!(s.state("c1"), "connected", "the call was not ended by a timeout");
     let lost = |event: &Event| matches!(event, Event::NodeLost { .. });
     assert!(!s.events.iter().any(lost));
     // Clients that reconnect can continue.

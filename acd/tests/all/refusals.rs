@@ -103,9 +103,17 @@ fn contact_id_cannot_be_reused() {
     let reused = Rejection::ContactIdReused { contact: contact("c1") };
     let another = Enqueue { priority: Priority::new(1).unwrap(), ..call("c1", "billing") };
     assert_eq!(s.refused("edge-kyiv", enqueue(another.clone())), reused);
-    assert_eq!(s.refused("edge-lviv", enqueue(call("c1", "billing"))), reused, "of Kyiv's");
+    assert_eq!(
+        s.refused("edge-lviv", enqueue(call("c1", "billing"))),
+        reused,
+        "the ID belongs to Kyiv's ingress"
+    );
     s.hang_up("c1", "kyiv");
-    assert_eq!(s.refused("edge-kyiv", enqueue(another)), reused, "closed, but remembered");
+    assert_eq!(
+        s.refused("edge-kyiv", enqueue(another)),
+        reused,
+        "the ID of a closed contact is still reserved"
+    );
 }
 
 // -- Offers ---------------------------------------------------------------------------------------
@@ -288,7 +296,11 @@ fn principal_cannot_act_for_another() {
     assert_eq!(s.refused("boris", accept("c1", token)).code(), "not-yours");
     s.hang_up("c1", "kyiv");
     let again = ContactCommand::HangUp { contact: id.clone() };
-    assert_eq!(s.refused("edge-lviv", again).code(), "not-yours", "also when it is closed");
+    assert_eq!(
+        s.refused("edge-lviv", again).code(),
+        "not-yours",
+        "ownership also applies to a closed contact"
+    );
     let opinion = ContactCommand::RecordCsat { contact: id, score: 1 };
     assert_eq!(s.refused("edge-lviv", opinion).code(), "not-yours");
 }

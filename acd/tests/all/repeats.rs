@@ -168,7 +168,7 @@ fn enqueue_retry_tolerates_different_crm_data() {
     let first = s.must("edge-kyiv", ContactCommand::Enqueue(say(9, Some(7))));
     let again = |s: &mut Scene, what| s.must("edge-kyiv", ContactCommand::Enqueue(what));
     assert_eq!(again(&mut s, say(0, Some(7))), first);
-    assert_eq!(s.contact("c1").priority.get(), 9, "it stays as it is");
+    assert_eq!(s.contact("c1").priority.get(), 9, "the value is unchanged");
     for other in [say(9, Some(8)), say(9, None)] {
         let refused = s.refused("edge-kyiv", ContactCommand::Enqueue(other));
         assert_eq!(refused.code(), "contact-id-reused");
@@ -216,5 +216,5 @@ fn contact_id_expires_after_five_minutes_without_ticks() {
     s.now += Millis::hours(1).0;
     // No tick in between: the first entry of the hour is this one.
     s.call("c1", "billing", "kyiv");
-    assert_eq!(s.state("c1"), "queued", "what was acknowledged is in");
+    assert_eq!(s.state("c1"), "queued", "an acknowledged contact is enqueued");
 }

@@ -351,7 +351,11 @@ fn activity_days_before_close_counts_in_its_own_interval() {
     let (late, others): (Vec<_>, Vec<_>) = tallies.partition(|tally| tally.is_late(s.centre.now()));
     let is_first = |tally: &Tally| tally.rows.iter().all(|(key, _)| key.quarter == first_quarter);
     assert!(late.iter().all(|tally| is_first(tally)));
-    assert_eq!((late.len(), others.len()), (2, 1), "of agents, and of queues and sites");
+    assert_eq!(
+        (late.len(), others.len()),
+        (2, 1),
+        "row counts for agents, and for queues and sites"
+    );
 }
 
 #[test]
@@ -429,7 +433,7 @@ fn report_compares_with_earlier_period() {
         assert_eq!(alone, of(&then, *from).unwrap_or_default(), "{from:?} {id}");
     }
     let with_earlier = both.rows().values().filter(|row| row.earlier.is_some()).count();
-    assert_eq!(with_earlier, first.rows().len(), "no number is lost");
+    assert_eq!(with_earlier, first.rows().len(), "no counter is lost");
     // Map the entire earlier period to one interval, as a clock change might.
     let mut whole = of(later);
     whole.compare(of(earlier), |_| LogTime(0));
@@ -533,7 +537,7 @@ fn changing_service_target_does_not_affect_past_statistics() {
         time: LogTime(0)..LogTime(u64::MAX),
         targets: BTreeMap::from([(queue("billing"), target)]),
     };
-    assert!(behind.counts(s.record("c1")), "nor the contacts behind it");
+    assert!(behind.counts(s.record("c1")), "the drill-down still includes the contact");
 }
 
 #[test]
@@ -550,7 +554,7 @@ fn contacts_are_counted_once_from_upgrade_onwards() {
     serve(&mut s, "before");
     s.must("olena", ClusterCommand::RaiseVersion { to: 3 });
     serve(&mut s, "in-that-moment");
-    assert!(s.centre.tally().rows.is_empty(), "it is told apart by its time");
+    assert!(s.centre.tally().rows.is_empty(), "the contact is distinguished by its time");
     s.pass(Millis(1));
     serve(&mut s, "after");
     let since = s.centre.tally().since;
@@ -560,7 +564,7 @@ fn contacts_are_counted_once_from_upgrade_onwards() {
     });
     assert_eq!(older.count(), 2);
     let all = s.centre.tally().rows.values().map(|sums| sums.contacts.answered).sum::<u32>();
-    assert_eq!(all, 3, "for the queue, the agent and the site");
+    assert_eq!(all, 3, "one row each for the queue, the agent and the site");
 }
 
 #[test]

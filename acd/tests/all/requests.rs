@@ -37,7 +37,7 @@ fn repeated_request_runs_once_and_returns_first_reply() {
     s.pass(Millis::minutes(9));
     assert_eq!(ask(&mut s, 1, now, put_skill("french", "French")), first);
     let again = ask(&mut s, 2, now, put_skill("french", "French"));
-    assert_eq!(again, Ok(Reply::Revised { revision: Revision(2) }), "another request");
+    assert_eq!(again, Ok(Reply::Revised { revision: Revision(2) }), "treated as a new request");
 }
 
 #[test]
@@ -48,7 +48,7 @@ fn request_is_deduplicated_despite_different_issue_times() {
     s.events.clear();
     assert_eq!(ask(&mut s, 1, now + 1_000, put_skill("french", "French")), first);
     let is_audit = |event: &Event| matches!(event, Event::Audit(_));
-    assert!(!s.events.iter().any(is_audit), "it stands in the audit trail already");
+    assert!(!s.events.iter().any(is_audit), "the action is already in the audit log");
 }
 
 #[test]
@@ -98,7 +98,7 @@ fn request_older_than_window_is_rejected() {
     let old = ask(&mut s, 1, issued, put_skill("french", "French"));
     assert_eq!(old, Err(Rejection::RequestTooOld));
     let new = ask(&mut s, 2, issued, put_skill("french", "French"));
-    assert_eq!(new, Err(Rejection::RequestTooOld), "cannot be told from a repeat");
+    assert_eq!(new, Err(Rejection::RequestTooOld), "the request is indistinguishable from a retry");
 }
 
 #[test]
@@ -136,7 +136,7 @@ fn fenced_changes_are_unlimited_and_never_repeated() {
     crate::ways::restore(&mut s);
     assert!(ask(&mut s, count.into(), now, rename(count)).is_ok());
     assert_eq!(ask(&mut s, 1, now, rename(1)), answers[1]);
-    assert!(s.centre.first_answer(RequestId(0)).is_none(), "the oldest answer was evicted");
+    assert!(s.centre.first_answer(RequestId(0)).is_none(), "the oldest response was evicted");
     assert_eq!(ask(&mut s, 0, now, rename(0)).unwrap_err().code(), "stale-revision");
 }
 
@@ -215,7 +215,7 @@ fn rejected_actions_are_audited() {
     let not_permitted = s.refused("desk", put_skill("french", "French"));
     let record = s.audit().pop().unwrap();
     assert_eq!((&record.principal, &record.refused), (&principal("desk"), &Some(not_permitted)));
-    assert_eq!(record.inverse, None, "there is nothing to take back");
+    assert_eq!(record.inverse, None, "there is nothing to undo");
     let delete = ConfigCommand::DeleteSkill { skill: skill("french"), expected: None };
     let unknown = s.refused("olena", delete);
     assert_eq!(s.audit().pop().unwrap().refused, Some(unknown));
@@ -309,7 +309,7 @@ fn audit_records_origin_and_retry_may_use_another() {
     let acts = s.audit().len();
     assert_eq!(s.audit()[acts - 1].way, Some(label("certificate 07 from 10.0.0.1")));
     assert_eq!(ask_by(&mut s, "by SSH", put_skill("french", "French")), first);
-    assert_eq!(s.audit().len(), acts, "it is the same act");
+    assert_eq!(s.audit().len(), acts, "a retry adds no audit entry");
 }
 
 #[test]
@@ -339,7 +339,7 @@ fn removed_or_modified_audit_entries_are_detected() {
     let acts: Vec<AuditRecord> = s.audit().into_iter().cloned().collect();
     let (end, last) = (acts.len(), s.centre.trail().last.unwrap().number);
     assert_eq!(wrong(&s, &acts), []);
-    assert_eq!(wrong(&s, &acts[3..]), [], "the oldest may be deleted");
+    assert_eq!(wrong(&s, &acts[3..]), [], "the oldest entries may be deleted");
     // Round-trip through the storage format.
     let stored = |act: &AuditRecord| {
         let bytes = encode_record(&Record::Audit(Box::new(act.clone())));

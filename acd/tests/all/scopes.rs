@@ -108,7 +108,11 @@ fn supervisor_manages_contacts_of_own_queues_and_agents() {
     assert_eq!(s.refused("vera", remove("b9")).code(), "unknown");
     s.must("vera", remove("b2"));
     s.must("olena", limit("vera", teams(&["night"])));
-    assert_eq!(s.refused("vera", remove("l2")).code(), "out-of-scope", "nobody has it yet");
+    assert_eq!(
+        s.refused("vera", remove("l2")).code(),
+        "out-of-scope",
+        "no agent has the contact yet"
+    );
     // The contact is with Borys, who is in Vera's scope, so any rejection must have another cause.
     let refused = s.try_as("vera", remove("l1")).err();
     assert!(refused.is_none_or(|why| why.code() != "out-of-scope"));
@@ -260,7 +264,11 @@ fn scope_does_not_restrict_admins_or_agents_own_work() {
     s.grant("vera", &[Role::Supervisor, Role::Admin], None);
     s.must("vera", set_ready("borys"));
     s.grant("vera", &[Role::Supervisor], None);
-    assert_eq!(s.refused("vera", set_ready("borys")).code(), "out-of-scope", "it is kept");
+    assert_eq!(
+        s.refused("vera", set_ready("borys")).code(),
+        "out-of-scope",
+        "the value is retained"
+    );
     s.grant("anna", &[Role::Supervisor], None);
     s.must("olena", limit("anna", queues(&["loans"])));
     s.not_ready("anna", "lunch");

@@ -39,7 +39,7 @@ fn suspect_site_keeps_existing_offers_but_gets_no_more() {
     s.staff("bohdan", "lviv", &[("billing", 1)]);
     s.suspect("lviv");
     assert_eq!(s.site_state("lviv"), "suspect");
-    assert_eq!(s.with("c1").as_deref(), Some("anna"), "the offer stands");
+    assert_eq!(s.with("c1").as_deref(), Some("anna"), "the offer remains valid");
     assert_eq!(*s.presence("bohdan"), Presence::Ready);
     s.call("c2", "billing", "kyiv");
     assert_eq!(s.state("c2"), "queued");
@@ -66,20 +66,20 @@ fn site_is_off_as_planned_once_drained_and_idle() {
     let is_planned = |s: &Scene| s.centre.site(&site("lviv")).unwrap().is_off_as_planned();
     let mut s = anna_in_lviv();
     s.lose("lviv");
-    assert!(!is_planned(&s), "nobody had drained it");
+    assert!(!is_planned(&s), "the site was not drained");
     let mut s = anna_in_lviv();
     s.call("c1", "billing", "kyiv");
     s.connect("c1");
     s.drain("lviv");
     s.lose("lviv");
-    assert!(!is_planned(&s), "anna talks there");
+    assert!(!is_planned(&s), "Anna is in a call at the site");
     let mut s = anna_in_lviv();
     s.drain("lviv");
-    assert!(!is_planned(&s), "it is on");
+    assert!(!is_planned(&s), "the site is still up");
     s.lose("lviv");
     assert!(is_planned(&s));
     s.caught_up("lviv");
-    assert!(!is_planned(&s), "it is on again");
+    assert!(!is_planned(&s), "the site is up again");
 }
 
 #[test]
@@ -106,7 +106,7 @@ fn agents_of_lost_site_become_unreachable_but_keep_conversations() {
     assert_eq!(*s.presence("anna"), Presence::Ready);
     s.complete("c1");
     s.call("c2", "billing", "kyiv");
-    assert_eq!(s.with("c2").as_deref(), Some("anna"), "from Kyiv now");
+    assert_eq!(s.with("c2").as_deref(), Some("anna"), "the agent now works from Kyiv");
 }
 
 #[test]
@@ -288,7 +288,7 @@ fn node_loss_affects_only_its_sessions_and_streams() {
     assert!(!s.centre.has_connections(node));
     assert_eq!((s.site_state("lviv"), s.presence("anna")), ("active", &Presence::Ready));
     assert!(matches!(s.presence("boris"), Presence::Unreachable { .. }));
-    assert_eq!((s.state("c1"), s.state("c2")), ("stranded", "offered"), "anna is free for c2");
+    assert_eq!((s.state("c1"), s.state("c2")), ("stranded", "offered"), "Anna is available for c2");
 }
 
 #[test]
@@ -303,7 +303,11 @@ fn node_ids_are_never_reused() {
     let reply = s.must("olena", SiteCommand::AddNode { site: site("dnipro") });
     assert_eq!(reply, Reply::NodeAdded { node: NodeId(4) });
     let tick = acd::command::ClusterCommand::Tick;
-    assert_eq!(s.refused("node-3", tick.clone()).code(), "not-permitted", "it is nobody now");
+    assert_eq!(
+        s.refused("node-3", tick.clone()).code(),
+        "not-permitted",
+        "the node no longer has any permissions"
+    );
     s.must("node-4", tick);
 }
 
@@ -357,11 +361,15 @@ fn suspect_site_does_not_change_local_first_routing() {
     s.suspect("lviv");
     s.enqueue(Enqueue { preferred: Some(agent("anna")), ..call("c1", "billing") }, "kyiv");
     s.call("c2", "billing", "lviv");
-    assert_eq!((s.state("c1"), s.state("c2")), ("queued", "queued"), "boris is free");
+    assert_eq!((s.state("c1"), s.state("c2")), ("queued", "queued"), "Boris is available");
     s.must("node-1", SiteCommand::Heard { site: site("lviv") });
-    assert_eq!(s.with("c1").as_deref(), Some("anna"), "the wish was kept");
+    assert_eq!(s.with("c1").as_deref(), Some("anna"), "the preference was retained");
     s.suspect("lviv");
     s.lose("lviv");
     let waits_elsewhere = [s.with("c1"), s.with("c2")].into_iter().flatten().next();
-    assert_eq!(waits_elsewhere.as_deref(), Some("boris"), "who is lost is not waited for");
+    assert_eq!(
+        waits_elsewhere.as_deref(),
+        Some("boris"),
+        "a contact does not wait for an unreachable agent"
+    );
 }

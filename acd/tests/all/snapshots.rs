@@ -54,7 +54,7 @@ fn restored(centre: &Centre) -> Centre {
     assert_eq!(twin.recompute_state_hash(), centre.state_hash());
     assert_eq!(twin.next_deadline(), centre.next_deadline());
     twin.check_invariants().unwrap();
-    assert!(bytes_of(&twin) == bytes, "the same state is the same bytes");
+    assert!(bytes_of(&twin) == bytes, "equal states encode to equal bytes");
     twin
 }
 
@@ -254,7 +254,7 @@ fn everything() -> Scene {
     for (n, command) in requests().into_iter().enumerate() {
         _ = s.submit(asked(n as u128, command));
     }
-    assert!(s.centre.running_drill().is_some(), "a drill goes on");
+    assert!(s.centre.running_drill().is_some(), "a drill is still running");
     for (alarm, critical) in [("site-lost:lviv", true), ("queue-behind:near", false)] {
         let alarm = AlarmId::new(alarm).unwrap();
         let raise = DutyCommand::RaiseAlarm { alarm: alarm.clone(), text: label("x"), critical };

@@ -35,7 +35,11 @@ fn any_is_one_queue_for_all_cities() {
     let mut s = with(SitePolicy::Any);
     staff_city(&mut s, "lviv", 1);
     staff_city(&mut s, "kyiv", 1);
-    assert_eq!(city_of(&mut s, "c1"), "lviv", "idle for longer, wherever the caller is");
+    assert_eq!(
+        city_of(&mut s, "c1"),
+        "lviv",
+        "the longest-idle agent is chosen regardless of the caller's site"
+    );
     assert_eq!(s.reason("c1").site, SiteChoice::Any);
 }
 
@@ -79,7 +83,7 @@ fn local_first_does_not_wait_for_lost_site() {
     s.call("c1", "billing", "kyiv");
     assert_eq!(s.state("c1"), "queued");
     s.lose("kyiv");
-    assert_eq!(s.state("c1"), "offered", "at once");
+    assert_eq!(s.state("c1"), "offered", "without delay");
     s.call("c2", "billing", "kyiv");
     assert_eq!(s.state("c2"), "offered");
 }

@@ -56,7 +56,7 @@ fn later_step_can_waive_required_skill() {
     anna.skills = vec![(skill("french"), SkillLevel::new(4).unwrap())];
     s.hire(anna);
     s.call("c1", "billing", "kyiv");
-    assert_eq!(s.state("c1"), "queued", "not well enough");
+    assert_eq!(s.state("c1"), "queued", "the skill level is too low");
     s.pass(seconds(10));
     assert_eq!(s.with("c1").as_deref(), Some("anna"));
 }
@@ -87,7 +87,7 @@ fn head_start_advances_queue_position_and_emits_event() {
     let changed = ContactEvent::PlaceChanged { from, to, step: 1 };
     assert!(s.history("c1").contains(&&changed));
     s.staff("anna", "kyiv", &[("billing", 1), ("loans", 1)]);
-    assert_eq!(s.with("c1").as_deref(), Some("anna"), "before the one who came earlier");
+    assert_eq!(s.with("c1").as_deref(), Some("anna"), "served ahead of the earlier contact");
 }
 
 #[test]

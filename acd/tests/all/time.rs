@@ -49,7 +49,7 @@ fn leaderless_gap_does_not_cause_mass_rona() {
         assert_eq!(s.state(&format!("c{n}")), "offered");
     }
     s.pass(Millis(14_999));
-    assert_eq!(s.state("c0"), "offered", "20 s of time to answer, less the 5 before");
+    assert_eq!(s.state("c0"), "offered", "20 s answer timeout, minus the 5 s already elapsed");
     s.pass(Millis(1));
     assert_eq!(s.offer_ends("c0"), [OfferEnd::Rona]);
 }
@@ -62,7 +62,7 @@ fn waiting_time_includes_leaderless_gaps() {
     s.staff("anna", "kyiv", &[("billing", 1)]);
     s.call("c1", "billing", "kyiv");
     leaderless(&mut s, seconds(30));
-    assert_eq!(s.with("c1").as_deref(), Some("anna"), "thirty seconds are thirty seconds");
+    assert_eq!(s.with("c1").as_deref(), Some("anna"), "the 30 s duration is unaffected");
     s.connect("c1");
     s.complete("c1");
     let record = s.record("c1");
@@ -130,8 +130,8 @@ fn deadlines_beyond_per_entry_limit_fire_in_next_entry() {
     let most = limits::DEADLINES_PER_ENTRY_MAX as usize;
     let mut s = due(most + 200);
     s.entry(vec![tick(), tick(), tick()]);
-    assert_eq!(closed(&s), most, "however many commands the entry has");
-    assert_eq!(s.centre.next_deadline(), Some(LogTime(s.now - 1)), "due already");
+    assert_eq!(closed(&s), most, "the limit is independent of the entry's command count");
+    assert_eq!(s.centre.next_deadline(), Some(LogTime(s.now - 1)), "the deadline is already due");
     s.entry(vec![tick()]);
     assert_eq!(closed(&s), most + 200);
 }
@@ -143,7 +143,7 @@ fn overdue_contact_deadline_fires_before_command() {
     let hang_up = ContactCommand::HangUp { contact: contact(&format!("d{last}")) };
     s.must("edge-kyiv", hang_up);
     let record = s.record(&format!("d{last}"));
-    assert_eq!(record.outcome, Outcome::WaitedTooLong, "it had been over when they hung up");
+    assert_eq!(record.outcome, Outcome::WaitedTooLong, "the wait limit expired before the hang-up");
 }
 
 #[test]
@@ -155,7 +155,7 @@ fn overdue_agent_deadline_fires_before_command() {
     s.now += Millis::minutes(2).0;
     s.log_in("anna", "kyiv");
     let offline = acd::event::AgentEvent::Offline;
-    assert!(s.agent_history("anna").contains(&&offline), "it was too late");
+    assert!(s.agent_history("anna").contains(&&offline), "the deadline had passed");
     assert!(matches!(s.presence("anna"), Presence::NotReady(_)));
 }
 
@@ -196,7 +196,7 @@ fn deadline_does_not_fire_in_entry_that_set_it() {
     assert_eq!(s.state("c1"), "offered");
     s.now += 1;
     s.entry(vec![]);
-    assert_eq!(s.offer_ends("c1"), [OfferEnd::Rona], "an empty entry lets time pass");
+    assert_eq!(s.offer_ends("c1"), [OfferEnd::Rona], "an empty entry advances time");
 }
 
 // -- The clock ------------------------------------------------------------------------------------
@@ -242,7 +242,7 @@ fn clients_can_advance_time_only_in_replay() {
     assert_eq!(reply, Reply::Time { now: to, next_deadline: None });
     s.now += 5_000;
     s.entry(vec![tick()]);
-    assert_eq!(s.centre.now(), to, "stamps do not count");
+    assert_eq!(s.centre.now(), to, "timestamps are ignored");
     let back = ClusterCommand::AdvanceTo { to: LogTime(to.0 - 1) };
     assert_eq!(s.refused("olena", back), Rejection::TimeGoesBack);
 }
@@ -369,7 +369,7 @@ fn leader_derives_opening_hours_from_timetable() {
         open: vec![],
         covers_until: later,
     };
-    assert_eq!(s.refused("node-1", extend(1)).code(), "unknown", "nobody said by which rules");
+    assert_eq!(s.refused("node-1", extend(1)).code(), "unknown", "no feature level was specified");
     let rules = Some(Rules::new("never").unwrap());
     s.must("olena", ConfigCommand::PutTimetable { of: Some(calendar.clone()), rules });
     s.must("node-1", extend(1));

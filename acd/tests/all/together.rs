@@ -103,7 +103,7 @@ fn conferenced_colleague_takes_over_text_contact_of_lost_agent() {
     s.enqueue(other(Channel::Chat, "chat", "support"), "kyiv");
     s.connect_chat("chat");
     s.pass(Millis(Millis::minutes(10).0 - 1));
-    assert_eq!(s.with("cust").as_deref(), Some("anna"), "she may have closed her laptop");
+    assert_eq!(s.with("cust").as_deref(), Some("anna"), "the agent may have closed her laptop");
     s.pass(Millis(1));
     assert_eq!((s.with("cust").as_deref(), s.state("cust")), (Some("petro"), "connected"));
     assert_eq!(s.state("ask"), "closed");
@@ -181,7 +181,7 @@ fn transfer_limit_does_not_apply_to_conferenced_colleague() {
 
     let (record, rounds) = (s.record("cust"), limits::TRANSFERS_PER_CONTACT_MAX + 1);
     assert_eq!((record.outcome, record.transfers), (Outcome::Handled, rounds + 1));
-    assert_eq!(record.wrap_up, seconds(rounds.into()), "of all of them");
+    assert_eq!(record.wrap_up, seconds(rounds.into()), "wrap-up time covers all agents");
     assert_eq!((&record.disposition, record.resolved), (&Some(label("card")), Some(true)));
     assert_eq!(record.notes, Some(notes("call back at 15:00")));
 }
@@ -202,7 +202,7 @@ fn conversation_continues_after_colleague_leaves() {
     s.end("ask");
     assert_eq!((s.state("cust"), s.state("ask")), ("connected", "closed"));
     s.end("cust");
-    assert_eq!(s.state("cust"), "wrap-up", "nobody is left to have the customer");
+    assert_eq!(s.state("cust"), "wrap-up", "no agent remains with the customer");
 }
 
 #[test]
@@ -227,7 +227,11 @@ fn consulting_agent_can_end_consultation_or_conference() {
 
         s.call("next", "support", "kyiv");
         let other = enough(&s, "next");
-        assert_eq!(s.refused("anna", other).code(), "unknown", "it is another customer");
+        assert_eq!(
+            s.refused("anna", other).code(),
+            "unknown",
+            "the contact is a different customer"
+        );
     }
 }
 
@@ -246,7 +250,7 @@ fn hold_takes_the_customer_out_of_the_conference() {
     assert!(!s.contact("ask").is_in_conference());
     s.retrieve("cust");
     s.end("cust");
-    assert_eq!(s.state("ask"), "connected", "the colleague still talks");
+    assert_eq!(s.state("ask"), "connected", "the colleague is still connected");
 }
 
 #[test]
@@ -294,5 +298,5 @@ fn mute_lasts_until_unmute_or_hold() {
     s.retrieve("cust");
     mute(&mut s, "cust", true);
     s.transfer("cust", to_agent("petro"));
-    assert!(!s.contact("cust").is_muted(), "it was Anna who was muted");
+    assert!(!s.contact("cust").is_muted(), "the mute applied to Anna only");
 }

@@ -71,10 +71,18 @@ fn missed_caller_stays_unserved_while_ringing_again() {
     s.pass(seconds(20));
     assert_eq!((s.presence("boris"), s.state("c1"), unserved(&s)), (&Presence::Ready, "queued", 1));
     s.pass(seconds(40));
-    assert_eq!((s.with("c1").as_deref(), unserved(&s)), (Some("anna"), 1), "she was asked before");
+    assert_eq!(
+        (s.with("c1").as_deref(), unserved(&s)),
+        (Some("anna"), 1),
+        "the agent was offered the contact before"
+    );
     s.connect("c1");
     s.call("c2", "billing", "kyiv");
-    assert_eq!((s.with("c2").as_deref(), unserved(&s)), (Some("boris"), 0), "somebody is there");
+    assert_eq!(
+        (s.with("c2").as_deref(), unserved(&s)),
+        (Some("boris"), 0),
+        "an eligible agent is present"
+    );
     s.complete("c1");
     assert_eq!(unserved(&s), 0);
 }
@@ -108,14 +116,18 @@ fn unreachable_agents_and_out_of_service_sites_are_off_duty() {
     s.lose_session("anna");
     s.suspect("lviv");
     s.call("c1", "billing", "kyiv");
-    assert_eq!((s.state("c1"), unserved(&s)), ("queued", 0), "lviv may answer in a moment");
+    assert_eq!((s.state("c1"), unserved(&s)), ("queued", 0), "Lviv may become reachable shortly");
     s.lose("lviv");
     assert_eq!(unserved(&s), 1);
     let mut s = two_agents();
     s.log_out("anna");
     s.drain("lviv");
     s.call("c1", "billing", "kyiv");
-    assert_eq!((unserved(&s), missed_by(&s, "boris").len()), (1, 0), "getting ready is no help");
+    assert_eq!(
+        (unserved(&s), missed_by(&s, "boris").len()),
+        (1, 0),
+        "becoming ready does not serve the contact"
+    );
 }
 
 #[test]
@@ -156,7 +168,7 @@ fn caller_about_to_reach_other_agents_is_served() {
     for id in ["anna", "boris"] {
         s.not_ready(id, "lunch");
     }
-    assert_eq!(in_loans(&s), 1, "nobody is there either");
+    assert_eq!(in_loans(&s), 1, "that queue has no agents either");
 }
 
 #[test]
@@ -168,7 +180,11 @@ fn caller_declined_by_all_is_unserved_until_accepted() {
     s.decline("c1");
     assert_eq!((s.state("c1"), unserved(&s)), ("queued", 1));
     s.pass(seconds(60));
-    assert_eq!((s.state("c1"), unserved(&s)), ("offered", 1), "both were asked before");
+    assert_eq!(
+        (s.state("c1"), unserved(&s)),
+        ("offered", 1),
+        "both agents were offered the contact before"
+    );
     s.accept("c1");
     assert_eq!(unserved(&s), 0);
 }
@@ -222,7 +238,7 @@ fn only_real_time_contacts_count_as_unserved() {
     assert_eq!(unserved(&s), 2, "all but the callback, which waits for the queue to open");
     s.attach("edge-kyiv", "kyiv");
     s.detach("edge-kyiv", "kyiv");
-    assert_eq!(unserved(&s), 0, "their front end is gone");
+    assert_eq!(unserved(&s), 0, "the contacts' ingress is gone");
 }
 
 #[test]

@@ -43,7 +43,7 @@ fn keep(node: u64) -> SiteCommand {
 
 #[test]
 fn init_sets_feature_level() {
-    assert_eq!(begun(None).centre.version(), 1, "a log of the time before there were others");
+    assert_eq!(begun(None).centre.version(), 1, "a log from before feature levels is at level 1");
     assert_eq!(begun(Some(1)).centre.version(), 1);
     assert_eq!(begun(Some(2)).centre.version(), 2);
     assert_eq!(begun(None).centre.state_hash(), begun(Some(1)).centre.state_hash());
@@ -52,7 +52,7 @@ fn init_sets_feature_level() {
     assert_eq!(s.centre.version(), 0);
     let next = CLUSTER_VERSION_MAX + 1;
     let s = begun(Some(next));
-    assert!(s.events.contains(&Event::VersionUnknown { to: next }), "this program must stop");
+    assert!(s.events.contains(&Event::VersionUnknown { to: next }), "this binary must stop");
 }
 
 #[test]
@@ -78,7 +78,7 @@ fn command_of_later_level_has_no_side_effects() {
     let needs = Rejection::NeedsUpgrade { now: 1, needs: 2 };
     assert_eq!(s.refused("olena", keep(1)), needs);
     assert!(needs.to_string().contains("`quorumcall cluster finalize-upgrade`"), "{needs}");
-    assert_eq!(s.refused("nobody", keep(1)), needs, "whoever asks");
+    assert_eq!(s.refused("nobody", keep(1)), needs, "rejected for any principal");
     // The command is neither deduplicated nor audited, and does not count as the entry's first
     // command.
     let request = Some(Request { id: RequestId(7), issued_at: LogTime(s.now), elevation: None });
@@ -115,7 +115,11 @@ fn cancelling_retirement_restores_node_role() {
     );
     s.retire(NodeId(3));
     let inverse = s.audit().pop().unwrap().inverse.clone();
-    assert_eq!(inverse.as_deref(), Some(&Command::from(keep(3))), "the audit trail names the way");
+    assert_eq!(
+        inverse.as_deref(),
+        Some(&Command::from(keep(3))),
+        "the audit log has the inverse command"
+    );
     let before = s.centre.members_revision();
     let stale = SiteCommand::KeepNode { node: NodeId(3), expected: Some(Revision(1)) };
     assert_eq!(s.refused("olena", stale).code(), "stale-revision");
@@ -134,7 +138,7 @@ fn cancelling_retirement_restores_node_role() {
     assert_eq!(s.refused("node-1", remove.clone()), Rejection::NodeStays { node: NodeId(3) });
     s.retire(NodeId(3));
     s.must("node-1", remove);
-    assert_eq!(s.refused("olena", keep(3)).code(), "unknown", "it is too late");
+    assert_eq!(s.refused("olena", keep(3)).code(), "unknown", "the command comes too late");
 }
 
 #[test]
@@ -207,12 +211,12 @@ fn level_3_features_are_unavailable_at_level_2() {
     assert_eq!(s.refused("olena", put), needs);
     s.must("edge-kyiv", callback("over"));
     for id in ["over", "after"] {
-        assert_eq!(s.contact(id).details, None, "nothing of it is in the state");
+        assert_eq!(s.contact(id).details, None, "no details are stored in the state");
     }
 
     s.must("olena", raise(3));
     s.hang_up("over", "kyiv");
-    assert_eq!(s.state("over"), "queued", "the call in which they asked goes on over the upgrade");
+    assert_eq!(s.state("over"), "queued", "the call that requested the callback spans the upgrade");
     s.must("edge-kyiv", callback("after"));
     s.hang_up("after", "kyiv");
     assert_eq!(s.state("after"), "queued");

@@ -38,7 +38,7 @@ fn owner(s: &Scene) -> Option<&PrincipalId> {
 fn sso_session_lasts_a_minute_after_each_assertion() {
     let mut s = Scene::new();
     s.grant("petro", &[Role::Viewer], None);
-    assert_eq!(s.refused("petro", sign_in(&s)).code(), "unknown", "nobody vouches for him");
+    assert_eq!(s.refused("petro", sign_in(&s)).code(), "unknown", "the user has no IdP assertion");
     s.must("node-1", vouch(&s, "petro", &[]));
     s.must("petro", sign_in(&s));
     s.pass(Millis::seconds(50));
@@ -47,7 +47,7 @@ fn sso_session_lasts_a_minute_after_each_assertion() {
     s.pass(Millis::seconds(50));
     assert_eq!(owner(&s), Some(&principal("petro")));
     s.pass(Millis::seconds(20));
-    assert_eq!(owner(&s), None, "he may be disabled since");
+    assert_eq!(owner(&s), None, "the user may have been disabled since");
     // His computer wakes from sleep, and the provider still admits him.
     s.must("node-1", vouch(&s, "petro", &[]));
     assert_eq!(owner(&s), Some(&principal("petro")));
@@ -72,7 +72,11 @@ fn group_roles_last_while_assertion_is_valid() {
         name: label("script"),
         expires: None,
     };
-    assert_eq!(s.refused("olena", lasting).code(), "unknown", "she is somebody for a minute only");
+    assert_eq!(
+        s.refused("olena", lasting).code(),
+        "unknown",
+        "the asserted identity lasts only a minute"
+    );
     s.pass(limits::VOUCHER_MAX);
     assert_eq!(s.centre.roles_of(&principal("vira")), Roles::NONE);
 }

@@ -40,11 +40,11 @@ fn customer_can_abandon_at_any_stage_before_answer() {
     s.hang_up("accepted", "kyiv");
     for id in ["queued", "offered", "accepted"] {
         assert_eq!(s.record(id).outcome, Outcome::Abandoned, "{id}");
-        assert_eq!(s.record(id).agent, None, "{id}: nobody answered it");
+        assert_eq!(s.record(id).agent, None, "{id}: no agent answered");
     }
     assert_eq!(s.offer_ends("accepted"), [OfferEnd::Abandoned]);
     s.call("next", "billing", "kyiv");
-    assert_eq!(s.state("next"), "offered", "the agent is free again");
+    assert_eq!(s.state("next"), "offered", "the agent is available again");
 }
 
 // -- Maximum wait ---------------------------------------------------------------------------------
@@ -94,7 +94,7 @@ fn overflow_to_another_queue_keeps_arrival_time() {
     };
     assert!(s.history("c1").contains(&&went));
     s.staff("anna", "kyiv", &[("general", 1)]);
-    assert_eq!(s.with("c1").as_deref(), Some("anna"), "arrived first");
+    assert_eq!(s.with("c1").as_deref(), Some("anna"), "the earliest arrival is served first");
 }
 
 #[test]
@@ -107,7 +107,7 @@ fn overflow_to_callback_keeps_queue_position() {
     assert_eq!((s.state("c1"), s.contact("c1").channel), ("queued", Channel::Callback));
     assert_eq!(s.contact("c1").place(), place);
     s.pass(Millis::hours(1));
-    assert_eq!(s.state("c1"), "queued", "a callback is not in a hurry");
+    assert_eq!(s.state("c1"), "queued", "a callback keeps waiting");
 }
 
 // -- Full and closed queues -----------------------------------------------------------------------
@@ -187,7 +187,7 @@ fn requested_callback_keeps_queue_position() {
     s.staff("anna", "kyiv", &[("billing", 1)]);
     assert_eq!(s.with("c1").as_deref(), Some("anna"));
     s.accept("c1");
-    assert_eq!(s.state("c1"), "accepted", "the call has to be made");
+    assert_eq!(s.state("c1"), "accepted", "the call still has to be placed");
 }
 
 #[test]
@@ -277,5 +277,5 @@ fn contact_that_never_bridges_stops_being_offered() {
     }
     assert_eq!(s.state("c1"), "stranded");
     assert_eq!(s.reattach("edge-kyiv", &["c1"]), [acd::reply::Verdict::Waiting]);
-    assert_eq!(s.state("c1"), "offered", "its front end claimed it");
+    assert_eq!(s.state("c1"), "offered", "the contact's ingress claimed it");
 }

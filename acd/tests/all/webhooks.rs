@@ -21,7 +21,7 @@ fn report(sender: &str, index: Option<u64>) -> ConfigCommand {
 }
 
 fn crm(s: &Scene) -> &Webhook {
-    s.centre.webhooks().next().expect("there is one")
+    s.centre.webhooks().next().expect("at least one element exists")
 }
 
 #[test]
@@ -75,26 +75,29 @@ fn audit_log_redacts_webhook_secret_and_url() {
     s.must("olena", put(webhook("crm")));
     s.must("desk", report("web-kyiv 1", None));
     let trail = s.audit();
-    let last = trail.last().expect("an act");
+    let last = trail.last().expect("an audit entry");
     let Command::Config(ConfigCommand::PutWebhook { config, secret, .. }) = &last.command else {
-        panic!("what gateways report is no act of administration: {last:?}")
+        panic!("a gateway report is not an administrative action: {last:?}")
     };
     let url = config.url.clone();
     assert!(url.as_str().starts_with("https://crm.example/...") && secret.is_none(), "{url:?}");
     let elsewhere = acd::config::WebUrl::new("https://crm.example/other").unwrap();
-    assert_ne!(elsewhere.veiled(), url, "a change of the path shows");
-    assert_eq!(last.before, None, "it is new");
+    assert_ne!(elsewhere.veiled(), url, "a changed path is visible");
+    assert_eq!(last.before, None, "a new object has no previous value");
     s.must("olena", put(WebhookConfig { queues: vec![], ..webhook("crm") }));
     let delete = ConfigCommand::DeleteWebhook { webhook: webhook("crm").id, expected: None };
     s.must("olena", delete);
     for act in s.audit().iter().rev().take(2) {
         let Some(Command::Config(ConfigCommand::PutWebhook { config, .. })) = act.before.as_deref()
         else {
-            panic!("it does not say what there was: {act:?}")
+            panic!("the audit entry lacks the previous value: {act:?}")
         };
         assert_eq!(config.url, url);
     }
-    assert!(!format!("{:?}", s.audit()).contains("/events"), "nor does what there was");
+    assert!(
+        !format!("{:?}", s.audit()).contains("/events"),
+        "the previous value does not reveal the path either"
+    );
 }
 
 #[test]

@@ -97,7 +97,7 @@ fn wholes(s: &Scene) -> Vec<Object> {
 
 fn inverse(s: &Scene) -> Command {
     let inverse = s.audit().pop().unwrap().inverse.clone();
-    *inverse.expect("it can be taken back")
+    *inverse.expect("the action can be undone")
 }
 
 #[test]
@@ -125,11 +125,15 @@ fn supervisor_cannot_set_crm_of_queue() {
     s.grant("vira", &[Role::Supervisor], None);
     let named = |card| Put::new(WholeQueue { card, ..queue_config("billing").into() });
     assert_eq!(s.must("vira", named(crm())), Reply::Revised { revision: Revision(2) });
-    assert_eq!(found(&s), (CallbackRules::default(), None, crm()), "the CRM stays");
+    assert_eq!(found(&s), (CallbackRules::default(), None, crm()), "the CRM setting is retained");
     s.must("vira", named(CardRules::default()));
     assert_eq!(s.refused("vira", named(crm())).code(), "not-permitted");
     s.grant("alla", &[Role::Admin], None);
-    assert_eq!(s.refused("alla", named(crm())).code(), "not-permitted", "it is a queue, too");
+    assert_eq!(
+        s.refused("alla", named(crm())).code(),
+        "not-permitted",
+        "the change also needs the permission to manage queues"
+    );
 }
 
 #[test]
@@ -165,7 +169,7 @@ fn undoing_delete_restores_whole_object() {
         s.must("olena", delete);
         inverses.push(inverse(&s));
     }
-    assert_eq!(inverses.len(), one_of_each().len() - 1, "settings stay");
+    assert_eq!(inverses.len(), one_of_each().len() - 1, "settings are retained");
     for inverse in inverses.into_iter().rev() {
         s.must("olena", inverse);
     }
@@ -177,7 +181,10 @@ fn put_must_state_its_feature_level() {
     let put =
         |rules| Submission::new(principal("olena"), Put { rules, ..Put::new(billing()) }.into());
     let read = |rules| decode_submission(&encode_submission(&put(rules)));
-    assert!(matches!(read(0), Err(Rejection::Malformed { .. })), "its latest fields would be lost");
+    assert!(
+        matches!(read(0), Err(Rejection::Malformed { .. })),
+        "the object's newest fields would be lost"
+    );
     assert_eq!(read(4), Ok(put(4)));
 }
 
@@ -190,5 +197,5 @@ fn put_above_cluster_feature_level_is_rejected() {
     let now = s.centre.version();
     let later = Rejection::NeedsUpgrade { now, needs: now + 1 };
     assert_eq!(s.refused("olena", put(now + 1)), later);
-    assert_eq!(put(now + 1).for_rules(now).rules, now, "it has no field that needs them");
+    assert_eq!(put(now + 1).for_rules(now).rules, now, "no field needs the newer feature level");
 }

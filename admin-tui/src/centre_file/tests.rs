@@ -209,7 +209,7 @@ fn every_field_reaches_the_configuration() {
     assert_eq!(billing.preferred_wait, Millis::seconds(90));
     assert_eq!((billing.wrap_up, billing.length_max), (Millis::ZERO, 500));
     assert_eq!((billing.closed, billing.auto_answer), (Overflow::Callback, true));
-    assert_eq!(billing.calendar.expect("has one").as_str(), "office");
+    assert_eq!(billing.calendar.expect("the value is present").as_str(), "office");
     let [first, second] = billing.steps.as_slice() else { panic!("two steps") };
     assert_eq!((first.skills[0].level.get(), first.sites[0].as_str()), (7, "lviv"));
     assert_eq!((second.after, second.head_start), (Millis::seconds(20), Millis::seconds(10)));
@@ -317,7 +317,7 @@ fn errors_report_line_and_expected_value() {
     ];
     for (text, line, part) in cases {
         let CentreFileError::Toml { line: at, message, .. } = error(text) else {
-            panic!("another kind of error: {text}")
+            panic!("unexpected error kind: {text}")
         };
         assert_eq!(at, line, "{text}: {message}");
         assert!(message.contains(part), "{text}: {message}");
@@ -328,7 +328,7 @@ fn errors_report_line_and_expected_value() {
 fn errors_are_localised() {
     let text = format!("{MINIMAL_QUEUE}wrap_up = \"5\"\n");
     let (told, typed) = language::Language::Ukrainian.within(|| {
-        let typed = "5".parse::<Duration>().expect_err("no unit");
+        let typed = "5".parse::<Duration>().expect_err("a duration without a unit is rejected");
         (error(&text).to_string(), typed.to_string())
     });
     assert!(
@@ -486,7 +486,7 @@ fn reference_example_creates_a_centre() {
 /// Returns the fields of a table, taken from the unknown-field error.
 fn fields_of(table: &str) -> Vec<String> {
     let CentreFileError::Toml { message, .. } = error(&format!("{table}\nnone = 1\n")) else {
-        panic!("another kind of error: {table}")
+        panic!("unexpected error kind: {table}")
     };
     assert!(message.starts_with("unknown field `none`, expected "), "{table}: {message}");
     message.split('`').skip(3).step_by(2).map(str::to_owned).collect()

@@ -215,7 +215,7 @@ mod tests {
 
     fn queue(id: &str) -> Written {
         let is = |object: &&Object| matches!(object, Object::Queue(queue) if queue.config.id.as_str() == id);
-        Written::of(objects().iter().rfind(is).expect("a queue")).expect("it can be written")
+        Written::of(objects().iter().rfind(is).expect("a queue")).expect("the value can be written")
     }
 
     #[test]
@@ -253,7 +253,11 @@ mod tests {
             let found = fields.iter().find(|(field, _)| field == name);
             found.map(|(_, value)| value.as_str())
         };
-        assert_eq!(value("wrap_up"), Some("\"30s\""), "also what the file leaves out");
+        assert_eq!(
+            value("wrap_up"),
+            Some("\"30s\""),
+            "defaults omitted from the file are included"
+        );
         assert_eq!(value("target.within"), Some("\"15s\""));
         assert_eq!(value("head_starts.9"), Some("\"strict\""));
         assert_eq!(value("step 1.skills.english"), Some("7"));

@@ -184,7 +184,7 @@ mod tests {
     ];
 
     fn effect(line: &str) -> Effect {
-        let words = shlex::split(line).expect("its quotation marks end");
+        let words = shlex::split(line).expect("the quotes are balanced");
         let args = ["quorumcall".to_owned()].into_iter().chain(words);
         Cli::try_parse_from(args).unwrap_or_else(|error| panic!("{line}: {error}")).command.effect()
     }
@@ -244,6 +244,6 @@ mod tests {
             let needs_plan = *expected == Effect::Changes && !WITHOUT_PLAN.contains(&path);
             assert_eq!(has_plan, needs_plan, "--dry-run of `{path}`");
         });
-        assert_eq!(seen, LINES.len(), "a line for a command that is not there");
+        assert_eq!(seen, LINES.len(), "a line refers to a nonexistent command");
     }
 }

@@ -265,7 +265,11 @@ mod tests {
         let report = ["report", "contacts", "--customer", "4567"];
         assert!(node.run(&report).ok().out.contains("+380671234567"));
         let exact = node.run(&["customer", "show", "4567", "-o", "json"]).ok().json();
-        assert_eq!(exact["contacts"], serde_json::json!([]), "programs know whom they ask for");
+        assert_eq!(
+            exact["contacts"],
+            serde_json::json!([]),
+            "machine-readable output uses exact matching"
+        );
         let record = |contact: &str, notes: Option<&str>| stored::ContactRecord {
             contact: contact.into(),
             notes: notes.map(str::to_owned),

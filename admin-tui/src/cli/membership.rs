@@ -336,7 +336,7 @@ mod tests {
     fn node_that_never_voted_has_no_ca_key() {
         let cluster = cluster(&["kyiv", "lviv", "dnipro", "odesa", "kharkiv"]);
         let plan = |node| NodePlan::of(&cluster, node, Deed::Remove).unwrap();
-        assert!(plan(5).voters.contains(&5), "it is meant to vote");
+        assert!(plan(5).voters.contains(&5), "the node is planned as a voter");
         assert_eq!([3, 5].map(|node| plan(node).keeps_key), [true, false]);
     }
 
@@ -366,8 +366,8 @@ mod tests {
         let obstacle = |node| {
             NodePlan::of(&cluster, node, Deed::Remove).unwrap().check_voter_spread(Deed::Remove)
         };
-        let refused = obstacle(3).expect("kyiv would have two of three");
+        let refused = obstacle(3).expect("Kyiv would have two of three voters");
         assert!(refused.remedy.contains("--fewer"), "{refused}");
-        assert!(obstacle(1).is_none(), "the other one in kyiv takes its place");
+        assert!(obstacle(1).is_none(), "the other Kyiv node replaces it");
     }
 }

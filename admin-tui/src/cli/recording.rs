@@ -93,19 +93,19 @@ mod tests {
         assert!(none.err.contains("recording of c-1 not found"), "{}", none.err);
         {
             let mut inside = node.inside();
-            let kyiv = SiteId::new("kyiv").expect("an id");
+            let kyiv = SiteId::new("kyiv").expect("a valid ID");
             let mut grant = |who, roles, site| {
                 let (principal, roles) = (principal(who), Roles::of(roles));
                 let expected = None;
                 inside
                     .configure(ConfigCommand::PutPrincipal { principal, roles, site, expected })
-                    .expect("it may");
+                    .expect("the operation is permitted");
             };
             grant("pbx", &[Role::Ingress, Role::Gateway], Some(kyiv));
             grant(ADMIN, &[Role::Admin, Role::Operator, Role::Supervisor, Role::Listener], None);
             let attach = ContactCommand::Attach { ingress: principal("pbx"), node: NodeId(1) };
             inside.must("pbx", attach);
-            let contact = ContactId::new("c-1").expect("an id");
+            let contact = ContactId::new("c-1").expect("a valid ID");
             let reference = Label::new("kyiv:2026-12-21/c-1-*").expect("a label");
             inside.must("edge", ContactCommand::SetRecording { contact, reference });
         }

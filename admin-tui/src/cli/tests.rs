@@ -39,7 +39,7 @@ pub(super) fn is_documented(json: &Value) {
     match json {
         Value::Object(fields) => {
             for (name, value) in fields {
-                assert!(REFERENCE.contains(&format!("`{name}`")), "no word of `{name}`");
+                assert!(REFERENCE.contains(&format!("`{name}`")), "`{name}` is not documented");
                 if !NAMED.contains(&&**name) || value.is_array() {
                     is_documented(value);
                 }
@@ -126,7 +126,11 @@ fn reads_support_both_formats_and_report_freshness() {
     for args in READS {
         let ran = node.run(args).ok();
         assert!(ran.out.contains("as of 0.2 s ago, lag 0, leader node 1 (kyiv)"), "{}", ran.out);
-        assert!(!ran.out.contains('\u{202e}'), "what turns the direction of writing: {}", ran.out);
+        assert!(
+            !ran.out.contains('\u{202e}'),
+            "the output contains a bidirectional override: {}",
+            ran.out
+        );
         let json = node.run(&[args, &["-o", "json"]].concat()).ok().json();
         assert_eq!(json["freshness"]["age_ms"], 200, "{args:?}");
         assert_eq!(json["freshness"]["halted"], Value::Null, "{args:?}");
@@ -167,7 +171,7 @@ fn status_shows_alarms_and_they_can_be_acknowledged() {
     let json = node.run(&["cluster", "status", "-o", "json"]).ok().json();
     assert_eq!(json["alarms"][0]["id"], "site-lost:lviv");
 
-    let alarm = acd::ids::AlarmId::new("site-lost:lviv").expect("an alarm");
+    let alarm = acd::ids::AlarmId::new("site-lost:lviv").expect("a valid alarm ID");
     let text = acd::text::Label::new("it is lost").expect("a label");
     let raise = acd::command::DutyCommand::RaiseAlarm { alarm, text, critical: true };
     let mut inside = node.inside();
@@ -177,7 +181,7 @@ fn status_shows_alarms_and_they_can_be_acknowledged() {
         })
         .expect("a node");
     let leader = crate::testing::principal("node-1");
-    inside.apply(acd::command::Submission::new(leader, raise.into())).expect("an alarm");
+    inside.apply(acd::command::Submission::new(leader, raise.into())).expect("a valid alarm ID");
     drop(inside);
     let steer = |args: &[&str]| node.run(&[&["alarm"], args].concat()).ok().out;
     for option in ["--reason", "--note"] {

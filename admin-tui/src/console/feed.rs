@@ -323,7 +323,7 @@ mod tests {
     fn partitioned_site_shows_island_until_quorum_returns() {
         let node = Node::start();
         let path = node.identity(ADMIN, &[node.address]);
-        let identity = Identity::load(&path).expect("just written");
+        let identity = Identity::load(&path).expect("the file was just written");
         let island = stored::Island { epoch: 7, site: "kyiv".into(), ..Default::default() };
         let state = api::island_status::State::Serves.into();
         let status = api::IslandStatus { island: Some(island), state, ..Default::default() };
@@ -344,13 +344,13 @@ mod tests {
             let within = Duration::from_secs(20);
             let epoch = {
                 let shown = timeout(within, island.wait_for(Option::is_some)).await;
-                let shown = shown.expect("in time").expect("it goes on");
+                let shown = shown.expect("no timeout").expect("the operation continues");
                 shown.as_ref().map(|island| island.epoch)
             };
             assert_eq!(epoch, Some(7));
             node.inside().freshness.leader = Some(1);
             let left = timeout(within, island.wait_for(Option::is_none)).await;
-            assert!(left.expect("in time").is_ok(), "the cluster is shown again");
+            assert!(left.expect("no timeout").is_ok(), "the cluster is shown again");
         });
     }
 
@@ -359,7 +359,7 @@ mod tests {
         let first = Node::start();
         let second = first.another();
         let path = first.identity(ADMIN, &[first.address, second.address]);
-        let identity = Identity::load(&path).expect("just written");
+        let identity = Identity::load(&path).expect("the file was just written");
         // The nodes have their own runtimes, which must not be dropped inside this one.
         Runtime::new().expect("threads").block_on(async {
             let client = Client::new(&identity, &[], Duration::from_secs(10)).expect("endpoints");
@@ -371,10 +371,13 @@ mod tests {
             let mut told_by = async || {
                 loop {
                     let message = timeout(Duration::from_secs(20), messages.recv()).await;
-                    match message.expect("in time").expect("it goes on") {
+                    match message.expect("no timeout").expect("the operation continues") {
                         Message::Noted(note) => notes.push(note),
                         Message::Told { answer, .. } => {
-                            return answer.freshness.expect("as from a node").node;
+                            return answer
+                                .freshness
+                                .expect("the response has freshness, as a node's does")
+                                .node;
                         }
                         _ => {}
                     }
@@ -419,7 +422,7 @@ mod tests {
         let cluster = api::ClusterStatus { nodes, ..api::ClusterStatus::default() };
         first.inside().boards.cluster = Some(cluster);
         let path = first.identity(ADMIN, &[first.address]);
-        let identity = Identity::load(&path).expect("just written");
+        let identity = Identity::load(&path).expect("the file was just written");
         Runtime::new().expect("threads").block_on(async {
             let client = Client::new(&identity, &[], Duration::from_secs(10)).expect("endpoints");
             let (told, mut messages) = mpsc::channel(64);
@@ -430,7 +433,7 @@ mod tests {
                 let mut teller = None;
                 while teller != Some(node) {
                     let message = timeout(Duration::from_secs(20), messages.recv()).await;
-                    let message = message.expect("in time").expect("it goes on");
+                    let message = message.expect("no timeout").expect("the operation continues");
                     if let Message::Told { answer, .. } = message {
                         teller = answer.freshness.as_ref().map(|freshness| freshness.node);
                     }
@@ -452,10 +455,14 @@ mod tests {
             let (stream, _) = listener.accept().expect("somebody");
             let mut stream = BufReader::new(stream);
             stream.read_line(&mut String::new()).expect("a line");
-            stream.get_mut().write_all(b"ok qs_secret olena 01 AA==\n").expect("it is read");
+            stream
+                .get_mut()
+                .write_all(b"ok qs_secret olena 01 AA==\n")
+                .expect("the peer reads the data");
         });
-        let visit = Visit::begin(&socket, "ticket", "connection", "ssh").expect("let in");
-        node.join().expect("nothing went wrong");
+        let visit =
+            Visit::begin(&socket, "ticket", "connection", "ssh").expect("access is granted");
+        node.join().expect("no error occurred");
         let options = Options { visit: Some(visit.clone()), ..Options::of(PathBuf::new()) };
         let identity = Identity::of_visit(visit);
         Runtime::new().expect("threads").block_on(async {

@@ -289,10 +289,10 @@ mod tests {
         const LESS_TELLING_FIRST: &[Column] = &[text("ID", 4, 1), wide("NAME", 6, 0)];
         assert_eq!(layout(COLUMNS, 20, 0), [(0, 0, 4), (1, 6, 9), (2, 17, 3)]);
         assert_eq!(layout(COLUMNS, 12, 0), [(0, 0, 4), (2, 6, 3)]);
-        assert_eq!(layout(COLUMNS, 12, 1), [(0, 0, 4), (1, 6, 6)], "it is sorted by the name");
+        assert_eq!(layout(COLUMNS, 12, 1), [(0, 0, 4), (1, 6, 6)], "the list is sorted by name");
         assert_eq!(layout(COLUMNS, 5, 0), [(0, 0, 4)]);
         assert_eq!(layout(COLUMNS, 0, 0), [(0, 0, 4)]);
-        assert_eq!(layout(LESS_TELLING_FIRST, 8, 0), [(1, 0, 8)], "it is not sorted by the id");
+        assert_eq!(layout(LESS_TELLING_FIRST, 8, 0), [(1, 0, 8)], "the list is not sorted by ID");
     }
 
     #[test]

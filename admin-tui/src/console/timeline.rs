@@ -294,7 +294,11 @@ mod tests {
         assert_eq!((window.at_ms, window.cell(window.at_ms)), (NOW - 5 * HOUR_MS, 30));
         timeline.step(1_000, NOW);
         let window = *timeline.window().unwrap();
-        assert_eq!((window.at_ms, window.to_ms), (NOW, NOW), "nothing is known of the future");
+        assert_eq!(
+            (window.at_ms, window.to_ms),
+            (NOW, NOW),
+            "the window does not extend into the future"
+        );
         timeline.zoom(true, NOW);
         timeline.go_to_cell(30, NOW);
         let window = *timeline.window().unwrap();
@@ -308,17 +312,17 @@ mod tests {
         let (first, ..) = timeline.ask(at).expect("a question");
         timeline.step(-1, NOW);
         timeline.step(-1, NOW);
-        assert_eq!(timeline.ask(at), None, "one is under way");
+        assert_eq!(timeline.ask(at), None, "a request is already in flight");
         timeline.take(first, nothing(None), at);
         assert!(!timeline.is_told());
         let (second, window, _) = timeline.ask(at).expect("a question");
         assert_eq!(Some(&window), timeline.window());
         timeline.take(first, nothing(None), at);
-        assert!(!timeline.is_told(), "that was the answer before");
+        assert!(!timeline.is_told(), "the response belongs to the previous request");
         timeline.take(second, nothing(None), at);
         assert!(timeline.is_told() && timeline.ask(at).is_none());
         let again = timeline.ask(at + RETRY_DELAY);
-        assert!(again.is_some(), "a node may have the board by then");
+        assert!(again.is_some(), "a node may have the dashboard snapshot by then");
     }
 
     #[test]

@@ -311,7 +311,11 @@ mod tests {
         assert!(names("ele").contains(&"elevate".into()));
         assert_eq!(names("elevate 15m "), [""; 0]);
         assert!(!names("de").contains(&"demo".into()));
-        assert_eq!(names("snapshot "), ["save", "inspect"], "`restore` is for the shell");
+        assert_eq!(
+            names("snapshot "),
+            ["save", "inspect"],
+            "`restore` is only available in the shell"
+        );
         assert_eq!(names("context "), [""; 0]);
     }
 

@@ -191,7 +191,7 @@ mod tests {
     fn nodes_are_queried_for_earlier_clearance_until_they_answer() {
         let mut all = waits(&[(40, 35), (50, 50)]);
         assert_eq!(all.ask(12, Duration::ZERO), Some(40));
-        assert_eq!(all.ask(12, Duration::ZERO), None, "one question at a time");
+        assert_eq!(all.ask(12, Duration::ZERO), None, "one request at a time");
         all.take(12, None);
         assert_eq!(all.ask(12, RETRY_DELAY), Some(40));
         all.take(12, Some(30));
@@ -199,8 +199,8 @@ mod tests {
             (all.served(12), all.ask(12, 2 * RETRY_DELAY)),
             (Served::Before(Some(30)), None)
         );
-        assert_eq!(all.served(13), Served::Before(None), "another loss");
-        assert_eq!(waits(&[(40, 9)]).ask(12, Duration::ZERO), None, "somebody still waits");
+        assert_eq!(all.served(13), Served::Before(None), "a different site loss");
+        assert_eq!(waits(&[(40, 9)]).ask(12, Duration::ZERO), None, "a contact is still waiting");
     }
 
     #[test]
@@ -225,6 +225,10 @@ mod tests {
             );
             assert!(asked <= 20, "{asked}");
         }
-        assert_eq!(search(1_000_001, 1_008_000), (1_008_000, 0), "the first board is as good");
+        assert_eq!(
+            search(1_000_001, 1_008_000),
+            (1_008_000, 0),
+            "the first dashboard snapshot suffices"
+        );
     }
 }

@@ -236,7 +236,7 @@ fn configuration_is_parsed_like_asterisk() {
     ] {
         assert!(toml.contains(comment), "{comment}\n{toml}");
     }
-    assert!(!toml.contains("autofill"), "it is so here: {toml}");
+    assert!(!toml.contains("autofill"), "the default behaviour needs no setting: {toml}");
 }
 
 #[test]
@@ -268,7 +268,7 @@ fn real_configurations_match_asterisk_listings() {
 fn documented_example_is_accurate() {
     let block = |kind: &str| {
         let start = PAGE.split(&format!("```{kind}\n")).nth(1).expect("a block");
-        start.split("```").next().expect("its end")
+        start.split("```").next().expect("the block is terminated")
     };
     let phones = "[201]\ntype=endpoint\ncallerid=Daryna Maz <201>\n[202]\ntype=endpoint\n";
     let folder = folder(&[("queues.conf", block("ini")), ("pjsip.conf", phones)]);
@@ -340,7 +340,7 @@ fn generated_file_can_be_applied() {
     node.run(&["apply", "-f", out, "--yes", "--reason", "from the Asterisk"]).ok();
     let diff = node.run(&["diff", "-f", out, "--check"]).ok();
     assert!(!diff.out.contains("phone"), "{}", diff.out);
-    let agent = AgentId::new("201").expect("an id");
+    let agent = AgentId::new("201").expect("a valid ID");
     let inside = node.inside();
     let phone = inside.centre.agent(&agent).expect("an agent").phone.as_deref().expect("a phone");
     assert_eq!((phone.name.as_str(), phone.site.as_str()), ("201", "kyiv"));
@@ -424,7 +424,7 @@ fn output_is_printed_or_written_without_overwriting() {
     assert!(said.starts_with(&format!("{to}: imported queues: 1, agents: 1")), "{said}");
     let written = fs::read_to_string(&out).expect("a file");
     assert!(written.contains("home_site = \"main\""), "{written}");
-    let failure = run(folder.path(), &["--out", to], Output::Table).expect_err("it is there");
+    let failure = run(folder.path(), &["--out", to], Output::Table).expect_err("the entry exists");
     assert_eq!(failure.code, ErrorCode::FileExists);
     run(folder.path(), &["--out", to, "--site", "lviv", "--force"], Output::Table)
         .expect("replaced");

@@ -230,7 +230,11 @@ mod tests {
             ..fresh()
         };
         let known = Freshness::of(Some(alone.clone())).expect("complete");
-        assert_eq!((known.leader, known.part), (None, "leaderless"), "it remembers itself");
+        assert_eq!(
+            (known.leader, known.part),
+            (None, "leaderless"),
+            "the node still records itself as leader"
+        );
         assert_eq!(
             line(alone, now),
             "STALE: node 1 was the leader but has lost its quorum; this data may be out of date\n\

@@ -107,9 +107,9 @@ mod tests {
             Cell::Time(1_801_476_000_000),
         ];
         let rows = vec![full, vec![Cell::Nothing; 5]];
-        let zone = TimeZone::get("Europe/Kyiv").expect("it is built in");
+        let zone = TimeZone::get("Europe/Kyiv").expect("the time zone is built in");
         let sheet = Sheet { columns, rows, zone, incomplete: true };
-        let bytes = sheet.to_parquet().expect("to memory");
+        let bytes = sheet.to_parquet().expect("an in-memory write succeeds");
         let mut file = tempfile::tempfile().expect("a file");
         file.write_all(&bytes).expect("room");
         let reader = SerializedFileReader::new(file).expect("Parquet");

@@ -304,12 +304,13 @@ mod tests {
         let kinds = [Kind::Text, Kind::Count, Kind::Duration, Kind::Share, Kind::Time];
         let columns = ["a", "b", "c", "d", "e"].into_iter().zip(kinds).take(cells.len());
         let columns = columns.map(|(name, kind)| Heading::new(name, kind)).collect();
-        let zone = TimeZone::get("Europe/Kyiv").expect("it is built in");
+        let zone = TimeZone::get("Europe/Kyiv").expect("the time zone is built in");
         Sheet { columns, rows: vec![cells], zone, incomplete: false }
     }
 
     fn csv(cells: Vec<Cell>, style: CsvStyle) -> String {
-        String::from_utf8(sheet(cells).to_csv(style).expect("to memory")).expect("UTF-8")
+        String::from_utf8(sheet(cells).to_csv(style).expect("an in-memory write succeeds"))
+            .expect("UTF-8")
     }
 
     fn cells() -> Vec<Cell> {
@@ -383,7 +384,7 @@ mod tests {
         let mut sheet = sheet(vec![Cell::Duration(0)]);
         // A report column named after a reason entered by an agent.
         sheet.columns[0].name = "not_ready_x;=1+1;y_s".into();
-        let bytes = sheet.to_csv(CsvStyle::default()).expect("to memory");
+        let bytes = sheet.to_csv(CsvStyle::default()).expect("an in-memory write succeeds");
         assert!(bytes.starts_with(b"not_ready_x;'=1+1;y_s\r\n"));
     }
 

@@ -88,7 +88,7 @@ fn apply_is_idempotent() {
     assert!(plan.out.contains("+ queue billing\n"), "{}", plan.out);
     assert!(
         plan.out.contains("\n    wrap_up: \"0s\"\n"),
-        "what differs from the default: {}",
+        "non-default values are shown: {}",
         plan.out
     );
     assert!(
@@ -180,7 +180,7 @@ fn changes_are_reported_field_by_field() {
     assert_eq!(drift.error(), "E-DRIFT");
     assert!(
         drift.out.contains("~ queue billing (revision 2)"),
-        "it is shown as well: {}",
+        "the drift is shown too: {}",
         drift.out
     );
 }
@@ -316,7 +316,7 @@ fn interactive_mass_removal_requires_typing_count() {
     let (options, args) = arguments(&node, TWO_QUEUES);
     let args = ApplyArgs { prune: true, ..args };
     let mut terminal = Says("yes", String::new());
-    let refused = apply(&options, &args, &mut terminal).expect_err("a yes is too little");
+    let refused = apply(&options, &args, &mut terminal).expect_err("a plain yes is not sufficient");
     assert_eq!(refused.code, ErrorCode::NotConfirmed);
     let question = "Type `remove 7` to change Three cities (REMOVES 7 of 8 agents):";
     assert_eq!(terminal.1, question);
@@ -331,7 +331,7 @@ fn object_in_use_is_not_pruned_and_user_is_named() {
     let node = Node::start();
     let add = SiteCommand::AddNode { site: SiteId::new("lviv").expect("a slug") };
     apply_file(&node, &example(), &[]).ok();
-    node.inside().configure(add).expect("an operator");
+    node.inside().configure(add).expect("the operator role suffices");
     let refused = prune(&node, TWO_QUEUES, &[]);
     assert_eq!(refused.error(), "E-REFUSED");
     assert!(refused.err.contains("in-use: lviv is in use by node 2"), "{}", refused.err);
@@ -449,7 +449,7 @@ fn command_with_lost_reply_is_applied_once() {
     assert_eq!(applied["summary"]["not_done"], 0);
     let inside = node.inside();
     let a = inside.centre.queue(&QueueId::new("a").expect("a slug")).expect("there");
-    assert_eq!(a.revision.0, 2, "made, then completed");
+    assert_eq!(a.revision.0, 2, "the object is created, then updated");
     assert!(applied["changes"].as_array().expect("rows").iter().all(|row| {
         row["outcome"] == "done" && row["new_revision"].as_u64().is_some_and(|r| r > 0)
     }));
@@ -464,7 +464,7 @@ fn an_outcome_that_nobody_knows_is_told_as_such() {
     let options = Options { timeout, output, ..options };
     let args = ApplyArgs { yes: true, ..args };
     let unsure = apply(&options, &args, &mut crate::terminal::StandardTerminal).expect("told");
-    let failure = unsure.failure.expect("nobody knows");
+    let failure = unsure.failure.expect("the outcome is unknown");
     assert_eq!(failure.code, ErrorCode::OutcomeUnknown);
     assert!(failure.what.contains("0 of 4 changes were applied"), "{failure}");
     assert!(
@@ -474,7 +474,8 @@ fn an_outcome_that_nobody_knows_is_told_as_such() {
     let told: serde_json::Value = serde_json::from_str(&unsure.text).expect("JSON");
     let outcome = |row: usize| told["changes"][row]["outcome"].as_str().expect("a word").to_owned();
     assert_eq!((outcome(0), outcome(1)), ("unknown".into(), "not-tried".into()));
-    let acd::ids::RequestId(request) = failure.request.expect("it was sent under one");
+    let acd::ids::RequestId(request) =
+        failure.request.expect("the command was sent with a request ID");
     assert_eq!(told["changes"][0]["request"], format!("{request:032x}"));
 }
 

@@ -60,14 +60,14 @@ fn every_console_command_carries_its_elevation() {
         assert_eq!(elevation.principal, ADMIN);
         let changes = looks.clone().under(Some(elevation.number));
         let Ok(Committed { .. }) = changes.administer(&acts()[0], None).await else {
-            panic!("it is not carried out")
+            panic!("the command is not applied")
         };
         // The same key with the same request id.
         changes.issue(&identity, &ask).await.expect("a certificate");
-        changes.step_down(elevation.number).await.expect("it was good");
+        changes.step_down(elevation.number).await.expect("the elevation was valid");
         assert_eq!(code(changes.administer(&acts()[0], None).await), "not-elevated");
         assert_eq!(code(looks.step_down(elevation.number).await), "unknown");
-        client.administer(&acts()[0], None).await.expect("a script needs none");
+        client.administer(&acts()[0], None).await.expect("a script needs no elevation");
     });
 }
 

@@ -61,7 +61,7 @@ impl Node {
 impl Inside {
     /// Applies a command that must succeed.
     pub fn must(&mut self, who: &str, command: impl Into<Command>) -> Reply {
-        self.apply(Submission::new(principal(who), command.into())).expect("carried out")
+        self.apply(Submission::new(principal(who), command.into())).expect("the command is applied")
     }
 
     fn open(&mut self) {
@@ -102,7 +102,7 @@ impl Inside {
         self.must(ADMIN, put);
         for id in ["c-1", "c-2", "c-3"] {
             let enqueue = Enqueue {
-                contact: ContactId::new(id).expect("an id"),
+                contact: ContactId::new(id).expect("a valid ID"),
                 queue: queue("billing"),
                 channel: Channel::Voice,
                 priority: Priority::new(0).expect("a priority"),

@@ -242,7 +242,7 @@ impl Node {
         let path = self.folder.path().join("ca.pem");
         self.authority.save(&path).expect("writable");
         let ahead_ms = self.inside().ahead_ms;
-        Self::of(Authority::load(&path).expect("just written"), 2, ahead_ms)
+        Self::of(Authority::load(&path).expect("the file was just written"), 2, ahead_ms)
     }
 
     fn of(authority: Authority, number: u64, ahead_ms: i64) -> Self {

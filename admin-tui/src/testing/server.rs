@@ -30,7 +30,7 @@ use super::{CLUSTER, Fault, Inside};
 
 /// Starts serving the API and returns its address.
 pub(super) fn serve(runtime: &Runtime, inside: Arc<Mutex<Inside>>, identity: &Path) -> SocketAddr {
-    let text = std::fs::read_to_string(identity).expect("just written");
+    let text = std::fs::read_to_string(identity).expect("the file was just written");
     let parts = pem::parse_many(text).expect("PEM");
     let [certificate, authority, key] = &parts[..] else { panic!("not an identity") };
     let tls = ServerTlsConfig::new()

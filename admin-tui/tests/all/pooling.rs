@@ -148,7 +148,7 @@ impl Simulation {
                 _ => {}
             }
         }
-        reply.expect("carried out")
+        reply.expect("the command is applied")
     }
 
     fn end_until(&mut self, time: u64) {
@@ -169,7 +169,7 @@ impl Simulation {
             self.end_until(next);
             let queue = (self.dice.exponential_ms(1e6) as usize) % queues;
             let enqueue = Enqueue {
-                contact: ContactId::new(&format!("c{number}")).expect("an id"),
+                contact: ContactId::new(&format!("c{number}")).expect("a valid ID"),
                 queue: slug(QueueId::new, &format!("q{queue}")),
                 channel: Channel::Message,
                 priority: Priority::default(),

@@ -38,7 +38,8 @@ pub(super) fn recovers(history: &History, log: &Log, bounds: Bounds) -> Verdict 
         }
         if !node.contacts.is_empty() {
             let left = node.contacts.len();
-            let (contact, place) = node.contacts.first_key_value().expect("it is not empty");
+            let (contact, place) =
+                node.contacts.first_key_value().expect("the collection is not empty");
             let why = || format!("{left} contacts are left, {contact} is {place:?}");
             findings.at(why, at_end);
         }

@@ -436,7 +436,7 @@ fn others(centre: &Centre, cities: &BTreeSet<&SiteId>) -> (Vec<Item>, BTreeMap<C
     let (mut rest, mut items) = (&bytes[..], Vec::new());
     while !rest.is_empty() {
         let item = v1::SnapshotItem::decode_length_delimited(&mut rest);
-        items.push(match item.expect("it was written just now").item {
+        items.push(match item.expect("the data was just written").item {
             Some(Item::Site(site)) => Item::Site(v1::Site { metrics: None, ..site }),
             Some(Item::Queue(queue)) => Item::Queue(v1::Queue {
                 credits: Vec::new(),

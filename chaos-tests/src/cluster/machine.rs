@@ -35,7 +35,7 @@ impl Machine {
         let membership = logged.or_else(|| {
             let disk = Arc::new(self.disk.clone());
             let store = SnapshotStore::open(disk).expect("the disk can be read");
-            let latest = store.latest().expect("after no fault may a snapshot be damaged")?;
+            let latest = store.latest().expect("no fault may corrupt a snapshot")?;
             Some(latest.meta.last_membership.membership().clone())
         })?;
         Some(membership.nodes().map(|(node, member)| (*node, member.clone())).collect())

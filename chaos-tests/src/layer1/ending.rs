@@ -20,7 +20,7 @@ pub(super) fn agree(cluster: &Cluster) -> bool {
 }
 
 pub(super) fn look_at(cluster: &Cluster, number: u64) -> FinalNode {
-    let node = cluster.node(number).expect("all faults are over: every node runs");
+    let node = cluster.node(number).expect("every node is running after the faults end");
     let unrecorded = node.state().unrecorded();
     let view = node.state().view();
     let whom = Forgotten::by(view.centre());

@@ -58,12 +58,13 @@ pub(super) async fn is_heard_late(
     network.partition(&[&at_former, &at_late, &others]);
     let previous = cluster.log(late).durable_state().0;
     for number in 0..OVERWRITTEN {
-        let (node, put) = (cluster.node(former).expect("it leads"), put_skill(number));
+        let (node, put) =
+            (cluster.node(former).expect("the node is the leader"), put_skill(number));
         // Do not wait for the reply.
         drop(world.spawn_on(at_former[0], async move { node.call(&put).await }));
         wait_until(world, STEP, || after(cluster, former, previous).len() > number).await;
     }
-    let vote = cluster.log(former).durable_vote().expect("it was elected");
+    let vote = cluster.log(former).durable_vote().expect("the node was elected");
     let entries = after(cluster, former, previous);
     let end = entries.last().map(|entry| entry.log_id);
 
@@ -115,8 +116,8 @@ fn to_wire(Entry { log_id, payload }: &Entry) -> LogEntry {
 
 fn put_skill(number: usize) -> Submission {
     let id = format!("overwritten-{number}");
-    let skill = SkillId::new(&id).expect("a proper skill");
-    let name = Label::new(&id).expect("a proper name");
+    let skill = SkillId::new(&id).expect("a valid skill ID");
+    let name = Label::new(&id).expect("a valid name");
     let put = ConfigCommand::PutSkill { skill, name, expected: None };
-    Submission::new(PrincipalId::new(ADMIN).expect("a proper principal"), put.into())
+    Submission::new(PrincipalId::new(ADMIN).expect("a valid principal"), put.into())
 }

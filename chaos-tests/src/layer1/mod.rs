@@ -98,7 +98,7 @@ pub fn run_repeated(seed: u64, mode: Mode) -> Outcome {
     let noted = note_hash(recorder.clone(), mode.repeated(), Arc::clone(&hash), false);
     let outcome = play(seed, mode, None, &recorder, Some(noted.boxed()));
     let again = again.join().expect("the panics of a run are caught");
-    assert_eq!(again, beginning(&recorder, &hash), "seed {seed} has two histories");
+    assert_eq!(again, beginning(&recorder, &hash), "seed {seed} is not deterministic");
     outcome
 }
 
@@ -165,9 +165,9 @@ async fn note_hash(
     ends: bool,
 ) {
     NodeRuntime::sleep(after).await;
-    let history = recorder.get().expect("a run begins with it").history();
-    hash.set(history.hash()).expect("it is noted once");
-    assert!(!ends, "this was enough of a second run");
+    let history = recorder.get().expect("the recorder is set at the start of a run").history();
+    hash.set(history.hash()).expect("the hash is set once");
+    assert!(!ends, "the second run is stopped early on purpose");
 }
 
 /// Returns the stored hash, or that of the whole history if the run ended earlier.

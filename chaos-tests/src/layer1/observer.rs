@@ -29,10 +29,9 @@ impl Records {
 
 impl Observer for Records {
     fn applied(&self, entry: Applied<'_>) {
-        let decoded = entry
-            .submissions
-            .iter()
-            .map(|bytes| decode_submission(bytes).expect("what clients here send can be decoded"));
+        let decoded = entry.submissions.iter().map(|bytes| {
+            decode_submission(bytes).expect("the simulated clients' submissions decode")
+        });
         let index = entry.log_id.index;
         if let Some(at) = self.appends.first(entry.log_id) {
             self.recorder.written(index, at.as_millis() as u64);

@@ -57,7 +57,7 @@ pub(super) const LOOKS_EVERY: Duration = Duration::from_millis(20);
 
 const _: () = assert!(
     FINISH.as_millis() + SETTLE.as_millis() > DRAINED_MS_MAX as u128,
-    "a run that takes too long must be seen to"
+    "a run must last long enough to detect a slow drain"
 );
 
 /// Runs the simulation and returns the fault counts by name. The recorder is stored in `shared`, so
@@ -120,14 +120,14 @@ pub(super) async fn simulate(
     let watched = end_with_a_halt(cluster.clone(), recorder.clone());
     drop(world.spawn_on(Host::Outside, watched));
     let transport = Arc::new(SimTransport::new(&world, &network, &cluster));
-    let site = |site: &&str| SiteId::new(site).expect("a proper site");
+    let site = |site: &&str| SiteId::new(site).expect("a valid site ID");
     let nodes = match mode {
         Mode::Founders => {
             cluster.nodes().into_iter().map(NodeId).zip(sites.iter().map(site)).collect()
         }
         Mode::Members => Story::<SimTransport>::nodes(),
     };
-    let admin = PrincipalId::new(ADMIN).expect("a proper principal");
+    let admin = PrincipalId::new(ADMIN).expect("a valid principal");
     let busy = mutation.and_then(Mutation::busy).unwrap_or(FAULTS);
     let work = Plan { busy, ..Plan::new(seed, nodes, admin) };
     let floor = Floor::open(work, transport, recorder.clone());

@@ -191,9 +191,13 @@ mod tests {
         let lead = |silence| leaderless(&history(), &[silence], 20);
         let from = 3_000 + 10 + silence_margin();
         assert_eq!(lead(silence(1, 3_000, None)), [(from, 8_010)]);
-        assert_eq!(lead(silence(1, 3_000, Some(4_000))), [(from, 4_000)], "it goes on");
-        assert_eq!(lead(silence(2, 3_000, None)), [], "it did not lead");
-        assert_eq!(lead(silence(2, 8_100, None)), [], "nobody leads after it");
+        assert_eq!(
+            lead(silence(1, 3_000, Some(4_000))),
+            [(from, 4_000)],
+            "the operation continues"
+        );
+        assert_eq!(lead(silence(2, 3_000, None)), [], "the node was not the leader");
+        assert_eq!(lead(silence(2, 8_100, None)), [], "no leader is elected afterwards");
     }
 
     #[test]

@@ -210,7 +210,7 @@ async fn simulate(settings: &Settings, daemon: PathBuf, folder: &Path) -> Result
     let Scene { cluster, net, transport } = Scene::set(rtt_ms, daemon, folder, SETTINGS).await?;
     let began = LogTime(SystemClock.now_ms());
     let recorder = Recorder::on::<TokioRuntime>(began);
-    let site = |node| SiteId::new(CITIES[city_of(node)]).expect("a proper name");
+    let site = |node| SiteId::new(CITIES[city_of(node)]).expect("a valid name");
     let plan = Plan {
         busy: settings.busy,
         pace: pace(rtt_ms),

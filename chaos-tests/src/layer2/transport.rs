@@ -297,5 +297,5 @@ impl Watch for ProcessWatch {
 }
 
 pub fn admin() -> PrincipalId {
-    PrincipalId::new(ADMIN).expect("a proper name")
+    PrincipalId::new(ADMIN).expect("a valid name")
 }

@@ -21,7 +21,7 @@ const ED25519: [u8; 16] = [0x30, 0x2e, 2, 1, 0, 0x30, 5, 6, 3, 0x2b, 0x65, 0x70,
 /// history non-deterministic.
 fn key_from(random: u128) -> NewKey {
     let bytes = [&ED25519[..], &random.to_be_bytes(), &random.to_le_bytes()].concat();
-    NewKey::parse(&bytes).expect("any 32 bytes are a key")
+    NewKey::parse(&bytes).expect("any 32 bytes are a valid key")
 }
 
 /// Joins the cluster as node `number`, retrying as needed, and returns the node's configuration.
@@ -37,12 +37,13 @@ pub(super) async fn join(
     incarnation: u128,
 ) -> Setup {
     let (world, host) = (cluster.world().clone(), Host::Node(number));
-    let folder = tempfile::tempdir().expect("a temporary folder");
+    let folder = tempfile::tempdir().expect("a temporary directory");
     let data = folder.path().join("node");
     let (token, address) = (Arc::new(token), host.address(PORT));
     loop {
         let begun = Pending::begin(&data, &token, incarnation, &address);
-        let mut pending = begun.expect("a folder").expect("nobody has joined with it");
+        let mut pending =
+            begun.expect("a folder").expect("the directory has not been used to join");
         pending.key = key_from(key);
         let asked = {
             let connector = Arc::new(cluster.network().connector(host));
@@ -52,7 +53,7 @@ pub(super) async fn join(
             world.spawn_on(host, async move {
                 // Listen as the real binary does, since the cluster checks that the node is
                 // reachable.
-                let listener = network.listen(host, PORT).expect("no node runs here yet");
+                let listener = network.listen(host, PORT).expect("the port is not in use yet");
                 let asked = ask::<NodeRuntime>(connector, clock, &token, &pending, &address).await;
                 drop(listener);
                 (asked, pending)
@@ -64,23 +65,23 @@ pub(super) async fn join(
                 world.event(format_args!("node {number} has no answer: {error}"));
                 continue;
             }
-            Ok((Err(error), _)) => panic!("node {number} may not join: {error}"),
+            Ok((Err(error), _)) => panic!("node {number} failed to join: {error}"),
             // The machine lost power. Retry with the same secrets.
             Err(_) => {
                 NodeRuntime::sleep(UP_AFTER).await;
                 continue;
             }
         };
-        assert_eq!(joined.node.0, number, "nobody else joins meanwhile");
+        assert_eq!(joined.node.0, number, "no other node joins concurrently");
         let settled = pending.settle(&joined, &address, &address);
-        let config = settled.expect("the cluster's answer makes sense");
+        let config = settled.expect("the cluster's response is valid");
         pending.end().expect("a folder");
-        let identity = Identity::load(&data.join(IDENTITY_FILE)).expect("it was written");
-        let record = JoinedRecord::load(&data.join(JOINED_FILE)).expect("it was written");
+        let identity = Identity::load(&data.join(IDENTITY_FILE)).expect("the file was written");
+        let record = JoinedRecord::load(&data.join(JOINED_FILE)).expect("the file was written");
         let clock = Arc::new(SimWallClock::new(&world, host));
         return Setup {
             config,
-            credentials: Credentials::new(identity, clock).expect("its identity is good"),
+            credentials: Credentials::new(identity, clock).expect("the identity is valid"),
             founding: None,
             told: record.raft_members(),
         };

@@ -68,7 +68,7 @@ impl<T: Transport> Story<T> {
     /// elsewhere.
     pub(crate) fn nodes() -> Vec<(NodeId, SiteId)> {
         let sites = SITES.into_iter().chain([KNOWN_SITE, SITES[0], SITES[0]]);
-        let site = |site| SiteId::new(site).expect("a proper site");
+        let site = |site| SiteId::new(site).expect("a valid site ID");
         (1..).map(NodeId).zip(sites.map(site)).collect()
     }
 
@@ -145,7 +145,7 @@ impl<T: Transport> Story<T> {
         let mut secret = [0; 32];
         secret[..16].copy_from_slice(&self.random().to_be_bytes());
         let hash = TokenKey::from_secret(&secret).hash();
-        let site = SiteId::new(site).expect("a proper site");
+        let site = SiteId::new(site).expect("a valid site ID");
         let ttl = TOKEN_TTL;
         self.must(SiteCommand::IssueToken { hash, site: site.clone(), role, ttl }).await;
         let members = self.cluster.members();

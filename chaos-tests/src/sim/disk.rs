@@ -361,7 +361,7 @@ impl Disk for SimDisk {
         if !state.names.contains_key(from) {
             return Err(io::ErrorKind::NotFound.into());
         }
-        assert_eq!(folder_of(from), folder_of(to), "a rename stays in its folder");
+        assert_eq!(folder_of(from), folder_of(to), "a rename stays within its directory");
         state.change_name(NameChange::Renamed { from: from.to_owned(), to: to.to_owned() });
         drop(state);
         self.changed()

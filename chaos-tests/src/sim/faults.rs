@@ -243,7 +243,7 @@ pub fn plan(seed: u64, window: Duration, nodes: &[u64]) -> Vec<Planned> {
 
 /// Like [`plan`], restricted to the given kinds of fault.
 pub fn plan_of(names: &[&str], seed: u64, window: Duration, nodes: &[u64]) -> Vec<Planned> {
-    assert!(!nodes.is_empty() && !names.is_empty(), "nothing to break, or no way to");
+    assert!(!nodes.is_empty() && !names.is_empty(), "no nodes or no fault kinds to inject");
     let mut rng = SmallRng::seed_from_u64(mix(seed, 0xfa17));
     let mut plan = Vec::new();
     let mut at = Duration::ZERO;
@@ -624,7 +624,7 @@ mod tests {
                 assert_eq!(
                     *lock(&self.down),
                     BTreeSet::from([Host::Node(node)]),
-                    "others are hit, too"
+                    "a disk rollback must affect only one node"
                 );
                 assert!(self.logs.keys().all(|node| !self.world.is_paused(Host::Node(*node))));
                 self.world.sleep(Self::CATCHES_UP).await;

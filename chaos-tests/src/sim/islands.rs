@@ -62,7 +62,7 @@ impl IslandDirs<SimLog> for SimIslands {
 
     fn keep(&self, epoch: u64) -> Result<(), StorageError> {
         let mut folders = lock(&self.folders);
-        let new = folders.new.take().expect("it was made just now");
+        let new = folders.new.take().expect("the directory was just created");
         folders.named.insert(epoch, new);
         Ok(())
     }

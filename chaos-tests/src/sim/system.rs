@@ -69,7 +69,7 @@ mod linux {
             let name: *const c_char = self.name.as_ptr();
             // SAFETY: `name` is NUL-terminated.
             let found = unsafe { libc::dlsym(libc::RTLD_NEXT, name) };
-            assert!(!found.is_null(), "the C library has {:?}", self.name);
+            assert!(!found.is_null(), "the C library exports {:?}", self.name);
             self.found.store(found, Relaxed);
             found
         }

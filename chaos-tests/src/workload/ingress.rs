@@ -65,7 +65,7 @@ struct FrontEnd<T: Transport> {
 /// Runs the ingress until the run ends.
 pub(super) async fn work<T: Transport, RT: AsyncRuntime>(client: Client<T>, at: usize) {
     // Cannot fail: ingresses are named after sites, which are slugs.
-    let principal = PrincipalId::new(&client.name).expect("a front end's name is a slug");
+    let principal = PrincipalId::new(&client.name).expect("an ingress name is a slug");
     let view = View::new(&client, &client.name, at);
     let mut front_end = FrontEnd {
         client,

@@ -26,11 +26,11 @@ fn invariants_hold_under_faults_at_leaders_site() {
     // partitioned.
     let busy = Duration::from_secs(15);
     let settings = Settings { seed: 1_819, busy, rtt_ms: Some(20), keep: None };
-    let outcome = layer2::run(&settings).expect("a cluster can be founded");
+    let outcome = layer2::run(&settings).expect("the cluster bootstraps");
     println!("{:?}", outcome.report);
     check(&outcome);
     assert!(outcome.report.operations_acknowledged > 0);
-    assert!(outcome.report.faults.values().sum::<u64>() > 0, "nothing went wrong");
+    assert!(outcome.report.faults.values().sum::<u64>() > 0, "no error occurred");
 }
 
 /// The target is 15 s, of which desktops spend 8 s waiting for their local nodes. The rest is work,
@@ -51,12 +51,12 @@ fn the_agents_of_a_city_whose_nodes_all_stand_still_have_calls_in_others_within_
         program: None,
     };
     let is_in_time = |_| {
-        let (measured, outcome) = failover::measure(&settings).expect("a cluster can be founded");
+        let (measured, outcome) = failover::measure(&settings).expect("the cluster bootstraps");
         println!("{measured:?}");
         check(&outcome);
         let Times { its_agents_ms, logged_in_ms, .. } = measured.times;
         let [Some(took)] = its_agents_ms[..] else { panic!("not all agents have had a call") };
         took < 15_000.max(8_000 + 3 * logged_in_ms)
     };
-    assert!((0..3).any(is_in_time), "never in time");
+    assert!((0..3).any(is_in_time), "no attempt met the time limit");
 }

@@ -45,7 +45,7 @@ impl Clients {
         let operator = Identity::load(&cluster.founded().join("operator.identity"));
         let operator = operator.expect("the first operator's identity");
         let authority = Authority::load(&cluster.founded().join("ca.pem"));
-        let authority = authority.expect("the cluster's authority");
+        let authority = authority.expect("the cluster's CA");
         Self {
             operator,
             authority,
@@ -59,11 +59,11 @@ impl Clients {
         let now_ms = SystemClock.now_ms();
         let validity = Validity { not_before_ms: now_ms - YEAR_MS, not_after_ms: now_ms + YEAR_MS };
         let issued = self.authority.issue_to(principal, validity, &mut rand::rng());
-        issued.expect("anybody but a node gets a certificate")
+        issued.expect("a certificate is issued for any non-node subject")
     }
 
     fn connection(&self, principal: &PrincipalId, node: u64) -> Connection {
-        let mut connections = self.connections.lock().expect("nobody panics with it");
+        let mut connections = self.connections.lock().expect("the lock is not poisoned");
         let make = || {
             let issued;
             let identity = if principal == self.operator.principal() {
@@ -77,7 +77,7 @@ impl Clients {
                 address: self.addresses[node as usize - 1].clone(),
                 server_name: node_name(self.authority.cluster(), NodeId(node)),
                 tls: client_config(identity, Arc::new(SystemClock))
-                    .expect("a good identity")
+                    .expect("a valid identity")
                     .into(),
                 headers: Vec::new(),
                 connect_timeout: CONNECT_TIMEOUT,
@@ -135,7 +135,7 @@ impl Clients {
         let requests = stream::unfold(requests, |mut requests| async move {
             Some((requests.recv().await?, requests))
         });
-        let responses = client.submit(requests).await.expect("a node that answers");
+        let responses = client.submit(requests).await.expect("the node responds");
         let responses = responses.into_inner().map(|response| response.expect("an answer"));
         Conversation { to, responses: responses.boxed(), tag: 0 }
     }

@@ -50,7 +50,7 @@ pub struct Stopped {
 impl Cluster {
     /// Bootstraps a cluster of one or three nodes and adds `settings` to each `node.toml`.
     pub fn found(nodes: usize, settings: &str) -> Self {
-        let folder = tempfile::tempdir().expect("a temporary folder");
+        let folder = tempfile::tempdir().expect("a temporary directory");
         let addresses: Vec<String> = (0..nodes).map(|_| address()).collect();
         let mut plan = format!("cluster = \"Real\"\nadmin = \"{ADMIN}\"\nprofile = \"city\"\n");
         for (site, address) in CITIES.iter().zip(&addresses) {
@@ -137,36 +137,39 @@ impl Cluster {
         let mut command = self.command(node);
         let mut child = command.stderr(Stdio::piped()).spawn().expect("the daemon runs");
         let deadline = Instant::now() + PATIENCE;
-        while child.try_wait().expect("a child of ours").is_none() {
+        while child.try_wait().expect("the child process can be waited for").is_none() {
             if Instant::now() > deadline {
-                child.kill().expect("a child of ours");
+                child.kill().expect("the child process can be waited for");
             }
             std::thread::sleep(LOOK_EVERY);
         }
-        let output = child.wait_with_output().expect("a child of ours");
+        let output = child.wait_with_output().expect("the child process can be waited for");
         let said = String::from_utf8_lossy(&output.stderr).into_owned();
-        let code = output.status.code().unwrap_or_else(|| panic!("it goes on: {said}"));
+        let code = output
+            .status
+            .code()
+            .unwrap_or_else(|| panic!("the process did not exit by itself: {said}"));
         (code, said)
     }
 
     /// Kills a node with SIGKILL.
     pub fn kill(&mut self, node: u64) {
         if let Some(mut child) = self.at(node).take() {
-            child.kill().expect("a child of ours");
-            child.wait().expect("a child of ours");
+            child.kill().expect("the child process can be waited for");
+            child.wait().expect("the child process can be waited for");
         }
     }
 
     /// Stops a node with SIGTERM and returns its final state.
     pub fn stop(&mut self, node: u64) -> Stopped {
-        let child = self.at(node).as_mut().expect("it runs");
+        let child = self.at(node).as_mut().expect("the process is running");
         let pid = child.id().to_string();
         assert!(Command::new("kill").args(["-s", "TERM", &pid]).status().unwrap().success());
         let status = self.wait(node);
         assert_eq!(status.code(), Some(0), "{}", tail(&self.log(node)));
         let log = self.log(node);
         let line = log.lines().rfind(|line| line.contains("\"the node has stopped\""));
-        let line: Value = serde_json::from_str(line.expect("its last words")).expect("JSON");
+        let line: Value = serde_json::from_str(line.expect("the final log line")).expect("JSON");
         Stopped {
             applied: line["fields"]["applied"].as_u64().expect("a number"),
             state_hash: line["fields"]["state_hash"].as_str().expect("a hash").to_owned(),
@@ -176,15 +179,15 @@ impl Cluster {
     /// Waits for a node's process to exit.
     pub fn wait(&mut self, node: u64) -> ExitStatus {
         let log = self.log_path(node);
-        let child = self.at(node).as_mut().expect("it runs");
+        let child = self.at(node).as_mut().expect("the process is running");
         let deadline = Instant::now() + PATIENCE;
         loop {
-            if let Some(status) = child.try_wait().expect("a child of ours") {
+            if let Some(status) = child.try_wait().expect("the child process can be waited for") {
                 *self.at(node) = None;
                 return status;
             }
             let log = || tail(&fs::read_to_string(&log).unwrap_or_default());
-            assert!(Instant::now() < deadline, "node {node} does not stop: {}", log());
+            assert!(Instant::now() < deadline, "node {node} did not stop: {}", log());
             std::thread::sleep(LOOK_EVERY);
         }
     }
@@ -207,8 +210,8 @@ impl Cluster {
     pub fn runs_or_ended(&mut self, node: u64) -> bool {
         let deadline = Instant::now() + PATIENCE;
         while !self.log(node).contains("\"the node runs\"") {
-            let child = self.at(node).as_mut().expect("it was started");
-            if child.try_wait().expect("a child of ours").is_some() {
+            let child = self.at(node).as_mut().expect("the process was started");
+            if child.try_wait().expect("the child process can be waited for").is_some() {
                 return false;
             }
             assert!(Instant::now() < deadline, "{}", tail(&self.log(node)));
@@ -219,9 +222,9 @@ impl Cluster {
 
     /// Stops a node that runs under a tracer. The direct child process is the tracer.
     pub fn stop_traced(&mut self, node: u64) {
-        let tracer = self.at(node).as_ref().expect("it runs").id();
+        let tracer = self.at(node).as_ref().expect("the process is running").id();
         let children = fs::read_to_string(format!("/proc/{tracer}/task/{tracer}/children"));
-        for child in children.expect("its children").split_whitespace() {
+        for child in children.expect("the child processes are listed").split_whitespace() {
             assert!(Command::new("kill").args(["-s", "TERM", child]).status().unwrap().success());
         }
         self.wait(node);
@@ -232,7 +235,7 @@ impl Cluster {
         let deadline = Instant::now() + PATIENCE;
         while !self.log(node).contains(words) {
             let log = || tail(&self.log(node));
-            assert!(Instant::now() < deadline, "node {node} does not say `{words}`: {}", log());
+            assert!(Instant::now() < deadline, "node {node} did not log `{words}`: {}", log());
             std::thread::sleep(LOOK_EVERY);
         }
     }

@@ -44,7 +44,7 @@ impl Node {
     /// Resets the data directory from the pristine copy.
     fn fresh(&self) -> PathBuf {
         let data = self.cluster.data(1);
-        fs::remove_dir_all(&data).expect("it is there");
+        fs::remove_dir_all(&data).expect("the entry exists");
         copy_folder(&self.good, &data);
         data
     }
@@ -95,12 +95,12 @@ fn files(folder: &Path, suffix: &str) -> Vec<PathBuf> {
 fn records(data: &Path) -> (u64, u64) {
     let disk = RealDisk::new(data);
     let index = SortedIndex::open(disk.clone()).expect("an index");
-    let store = RecordStore::open(Arc::new(disk), Box::new(index)).expect("good records");
+    let store = RecordStore::open(Arc::new(disk), Box::new(index)).expect("valid records");
     let (from, to) = (LogTime(0), LogTime(u64::MAX));
     let mut query = Query { by: By::Time, from, to, limit: PAGE_MAX, after: None };
     let mut found = 0;
     loop {
-        let page = store.find(&query).expect("a good index");
+        let page = store.find(&query).expect("a valid index");
         found += page.records.len() as u64;
         query.after = page.next;
         if query.after.is_none() {
@@ -119,7 +119,7 @@ fn flip(file: &Path, per_mille: usize) {
 }
 
 fn name(file: &Path) -> &str {
-    file.file_name().and_then(|name| name.to_str()).expect("names are plain")
+    file.file_name().and_then(|name| name.to_str()).expect("file names are UTF-8")
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -142,7 +142,7 @@ async fn damaged_data_is_rejected_or_repaired() {
     let chunk = files(&node.fresh().join("log"), ".wal").pop().expect("a chunk");
     let length = fs::metadata(&chunk).expect("a chunk").len();
     let shorter = fs::OpenOptions::new().write(true).open(&chunk).expect("a chunk");
-    shorter.set_len(length - 100).expect("it can be cut");
+    shorter.set_len(length - 100).expect("the file can be truncated");
     node.must_refuse(1, &["E-LOG-DAMAGED", "its tail is missing"]);
     fs::remove_dir_all(node.fresh().join("log")).expect("a log");
     node.must_refuse(1, &["E-LOG-DAMAGED"]);
@@ -164,7 +164,10 @@ async fn damaged_data_is_rejected_or_repaired() {
         fs::remove_dir_all(node.cluster.data(1).join(SORTED_INDEX_DIR)).expect("an index");
         let words = format!(
             "{} is corrupt",
-            segment.strip_prefix(node.cluster.data(1)).expect("in it").display()
+            segment
+                .strip_prefix(node.cluster.data(1))
+                .expect("the path is inside the directory")
+                .display()
         );
         node.must_run(&words).await;
     }
@@ -215,7 +218,7 @@ fn a_wrong_folder_is_refused_with_what_to_do(node: &Node) {
     // A key that is readable by other users.
     let identity = node.fresh().join("node.identity");
     let exposed = std::os::unix::fs::PermissionsExt::from_mode(0o644);
-    fs::set_permissions(&identity, exposed).expect("it is ours");
+    fs::set_permissions(&identity, exposed).expect("the test owns the resource");
     node.must_refuse(2, &["E-IDENTITY-EXPOSED", "chmod 600"]);
 }
 
@@ -232,7 +235,7 @@ async fn a_second_process_on_the_same_folder_is_refused(node: Node) {
     let settings = cluster.data(1).join("node.toml");
     let text = fs::read_to_string(&settings).expect("node.toml");
     let host = cluster.addresses[0].rsplit_once(':').expect("host:port").0;
-    let listen = text.lines().find(|line| line.starts_with("listen")).expect("it listens");
+    let listen = text.lines().find(|line| line.starts_with("listen")).expect("a listen address");
     let text = text.replace(listen, &format!("listen = \"{host}:0\""));
     fs::write(&settings, text).expect("node.toml");
     let (code, said) = cluster.refused(1);
@@ -258,10 +261,10 @@ async fn missing_segment_is_fetched_from_peer() {
     let read = |data: PathBuf| {
         let index = Box::new(node::storage::records::MemoryIndex::default());
         let store = node::storage::RecordStore::open(Arc::new(RealDisk::new(&data)), index);
-        store.expect("records").records(range.clone()).expect("they can be read")
+        store.expect("records").records(range.clone()).expect("the records are readable")
     };
     let before = read(cluster.data(1));
-    fs::rename(&segments[1], folder.join("aside")).expect("it can be moved");
+    fs::rename(&segments[1], folder.join("aside")).expect("the file can be moved");
     cluster.start(1);
     let deadline = Instant::now() + PATIENCE;
     // Nodes cut segments at different entries, so the range may come back as several files.

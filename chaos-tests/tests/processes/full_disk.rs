@@ -22,7 +22,7 @@ fn start_limited(cluster: &mut Cluster, node: u64) {
     limited.arg(BLOCKS.to_string()).arg(run.get_program()).args(run.get_args());
     limited.env_remove("QUORUMCALL_LOG").env_remove("MIMALLOC_ALLOW_THP");
     limited.stdin(Stdio::null()).stdout(Stdio::null()).stderr(cluster.log_file(node));
-    let child = limited.spawn().expect("there is a shell");
+    let child = limited.spawn().expect("a shell is available");
     cluster.adopt(node, child);
 }
 

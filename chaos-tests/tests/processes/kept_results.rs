@@ -11,7 +11,7 @@ fn run(folder: &Path, program: &str, arguments: &[&str]) -> String {
     // Variables set by a git hook would point git at another repository.
     command.env_clear().env("PATH", std::env::var_os("PATH").expect("a path"));
     command.env("HOME", folder).env("GIT_CONFIG_NOSYSTEM", "1");
-    let output = command.args(arguments).current_dir(folder).output().expect("it starts");
+    let output = command.args(arguments).current_dir(folder).output().expect("the process starts");
     assert!(output.status.success(), "{program} {arguments:?}: {output:?}");
     String::from_utf8(output.stdout).expect("text")
 }
@@ -20,10 +20,11 @@ fn run(folder: &Path, program: &str, arguments: &[&str]) -> String {
 fn any_file_change_invalidates_results_even_if_untracked() {
     let folder = tempfile::tempdir().expect("a folder");
     let folder = folder.path();
-    let write = |name: &str, text: &str| fs::write(folder.join(name), text).expect("it is written");
+    let write =
+        |name: &str, text: &str| fs::write(folder.join(name), text).expect("the write succeeds");
     fs::create_dir(folder.join(".ci")).expect("a folder");
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../.ci/state");
-    fs::copy(script, folder.join(".ci/state")).expect("the script is there");
+    fs::copy(script, folder.join(".ci/state")).expect("the script exists");
     write("old.rs", "1");
     write(".gitignore", "/built");
     run(folder, "git", &["init", "--quiet"]);
@@ -37,13 +38,13 @@ fn any_file_change_invalidates_results_even_if_untracked() {
     assert_eq!(state(), tested);
     write("new.rs", "1");
     let with_new = state();
-    assert_ne!(with_new, tested, "a new file");
+    assert_ne!(with_new, tested, "a new file changes the state");
     write("new.rs", "2");
-    assert_ne!(state(), with_new, "a new file that changed");
-    fs::remove_file(folder.join("new.rs")).expect("it was there");
+    assert_ne!(state(), with_new, "editing a new file changes the state");
+    fs::remove_file(folder.join("new.rs")).expect("the file exists");
     assert_eq!(state(), tested);
     write("old.rs", "2");
-    assert_ne!(state(), tested, "an old file");
+    assert_ne!(state(), tested, "editing an existing file changes the state");
     // A query must not stage anything.
     assert_eq!(run(folder, "git", &["diff", "--cached", "--name-only"]), "");
 }

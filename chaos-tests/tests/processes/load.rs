@@ -56,24 +56,24 @@ pub fn by_admin(command: impl Into<Command>) -> Submission {
 }
 
 pub fn put_skill(name: &str) -> Submission {
-    let skill = SkillId::new(name).expect("a proper name");
-    let label = Label::new(name).expect("a proper name");
+    let skill = SkillId::new(name).expect("a valid name");
+    let label = Label::new(name).expect("a valid name");
     by_admin(ConfigCommand::PutSkill { skill, name: label, expected: None })
 }
 
 /// Configures a queue, an ingress and an agent who never logs in.
 pub async fn configure(clients: &Clients) {
-    let site = SiteId::new("kyiv").expect("a proper name");
-    let queue = QueueId::new(QUEUE).expect("a proper name");
-    let config = QueueConfig::new(queue.clone(), Label::new(QUEUE).expect("a proper name"));
+    let site = SiteId::new("kyiv").expect("a valid name");
+    let queue = QueueId::new(QUEUE).expect("a valid name");
+    let config = QueueConfig::new(queue.clone(), Label::new(QUEUE).expect("a valid name"));
     clients.must(1, &by_admin(ConfigCommand::PutQueue { config, expected: None })).await;
     let roles = Roles::of(&[Role::Ingress]);
     let (who, at) = (principal(INGRESS), Some(site.clone()));
     let put = ConfigCommand::PutPrincipal { principal: who, roles, site: at, expected: None };
     clients.must(1, &by_admin(put)).await;
     let config = AgentConfig {
-        id: AgentId::new("anna").expect("a proper name"),
-        name: Label::new("Anna").expect("a proper name"),
+        id: AgentId::new("anna").expect("a valid name"),
+        name: Label::new("Anna").expect("a valid name"),
         home_site: site,
         skills: Vec::new(),
         queues: vec![Assignment { queue, grade: Grade::new(1).expect("a grade") }],
@@ -83,7 +83,7 @@ pub async fn configure(clients: &Clients) {
 }
 
 fn enqueue(contact: ContactId, attributes: Attributes) -> Submission {
-    let queue = QueueId::new(QUEUE).expect("a proper name");
+    let queue = QueueId::new(QUEUE).expect("a valid name");
     let enqueue = Enqueue { attributes, ..Enqueue::new(contact, queue, Channel::Voice) };
     Submission::new(principal(INGRESS), ContactCommand::Enqueue(enqueue).into())
 }
@@ -97,7 +97,7 @@ impl Load {
     /// Like `begin`, with large contacts that fill logs and disks sooner.
     pub fn begin_filling(clients: &Arc<Clients>, nodes: u64) -> Self {
         let attributes = Attributes::default().behind("notes", &"x".repeat(1_000));
-        Self::with(clients, nodes, attributes.expect("not too long"))
+        Self::with(clients, nodes, attributes.expect("the value is within the length limit"))
     }
 
     fn with(clients: &Arc<Clients>, nodes: u64, attributes: Attributes) -> Self {
@@ -116,7 +116,7 @@ impl Load {
 
     /// Returns the number of contacts acknowledged so far.
     pub fn contacts(&self) -> usize {
-        self.shared.acknowledged.lock().expect("nobody panics with it").contacts.len()
+        self.shared.acknowledged.lock().expect("the lock is not poisoned").contacts.len()
     }
 
     /// Stops the load and waits for the commands in flight.
@@ -125,7 +125,7 @@ impl Load {
         for worker in self.workers {
             worker.await.expect("a worker");
         }
-        std::mem::take(&mut *self.shared.acknowledged.lock().expect("nobody panics with it"))
+        std::mem::take(&mut *self.shared.acknowledged.lock().expect("the lock is not poisoned"))
     }
 }
 
@@ -134,7 +134,7 @@ impl Shared {
         while !self.is_over.load(Ordering::Relaxed) {
             let number = self.arrived.fetch_add(1, Ordering::Relaxed);
             let node = 1 + (worker + number) % self.nodes;
-            let contact = ContactId::new(&format!("call-{number}")).expect("a proper id");
+            let contact = ContactId::new(&format!("call-{number}")).expect("a valid ID");
             let enqueue = enqueue(contact.clone(), self.attributes.clone());
             match self.clients.insist(node, &enqueue).await {
                 Answer::Committed { index, reply: Reply::Enqueued { seq, .. } } => {
@@ -161,7 +161,7 @@ impl Shared {
     }
 
     fn note<T>(&self, index: u64, note: impl FnOnce(&mut Acknowledged) -> T) {
-        let mut acknowledged = self.acknowledged.lock().expect("nobody panics with it");
+        let mut acknowledged = self.acknowledged.lock().expect("the lock is not poisoned");
         acknowledged.last = acknowledged.last.max(index);
         note(&mut acknowledged);
     }

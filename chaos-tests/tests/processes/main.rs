@@ -48,7 +48,7 @@ async fn contacts(load: &Load, cluster: &Cluster, count: usize) {
     let deadline = Instant::now() + PATIENCE;
     while load.contacts() < count {
         let logs = || cluster.nodes().map(|node| tail(&cluster.log(node))).collect::<Vec<_>>();
-        assert!(Instant::now() < deadline, "the load stands still: {:#?}", logs());
+        assert!(Instant::now() < deadline, "the load has stalled: {:#?}", logs());
         tokio::time::sleep(LOOK_EVERY).await;
     }
 }
@@ -97,15 +97,22 @@ fn check_contacts(offline: &Offline, acknowledged: &Acknowledged) {
         let records: &[_] = offline.records.get(contact).map_or(&[], Vec::as_slice);
         let recorded = records.iter().map(|record| record.seq.0);
         let found: Vec<_> = live.into_iter().chain(recorded).collect();
-        assert_eq!(found, [*seq], "{contact:?}: acknowledged once, found so often");
+        assert_eq!(
+            found,
+            [*seq],
+            "{contact:?}: an acknowledged contact must be found exactly once"
+        );
         assert!(
             live.is_none() || !acknowledged.ended.contains(contact),
-            "{contact:?} hung up and waits on"
+            "{contact:?} hung up but is still waiting"
         );
     }
     for (contact, records) in &offline.records {
         assert_eq!(records.len(), 1, "{contact:?} ended twice");
-        assert!(offline.centre.contact(contact).is_none(), "{contact:?} ended and waits on");
+        assert!(
+            offline.centre.contact(contact).is_none(),
+            "{contact:?} ended but is still waiting"
+        );
     }
 }
 

@@ -46,7 +46,7 @@ fn open(data: &Path) -> (RealDisk, FileLog<TokioRuntime>) {
 pub async fn extent(data: &Path) -> Extent {
     let (disk, mut log) = open(data);
     let snapshots = SnapshotStore::open(Arc::new(disk)).expect("snapshots");
-    let snapshot = snapshots.latest().expect("a good snapshot");
+    let snapshot = snapshots.latest().expect("a valid snapshot");
     let snapshot = snapshot.and_then(|snapshot| snapshot.meta.last_log_id);
     let last = log.get_log_state().await.expect("a log").last_log_id;
     Extent { snapshot: snapshot.map_or(0, |id| id.index), last: last.map_or(0, |id| id.index) }
@@ -56,17 +56,18 @@ pub async fn extent(data: &Path) -> Extent {
 pub async fn restore(data: &Path, upto: u64) -> Offline {
     let (disk, mut log) = open(data);
     let snapshots = SnapshotStore::open(Arc::new(disk.clone())).expect("snapshots");
-    let (mut centre, covered) = match snapshots.latest().expect("a good snapshot") {
+    let (mut centre, covered) = match snapshots.latest().expect("a valid snapshot") {
         None => (Centre::new(), 0),
         Some(snapshot) => {
             let mut restorer = Some(Restorer::new());
             let read = snapshot.read_payload::<StorageError>(|chunk| {
-                let so_far = restorer.take().expect("it is put back");
-                restorer = Some(so_far.push(chunk).expect("what a node wrote can be read"));
+                let so_far = restorer.take().expect("the restorer is present");
+                restorer = Some(so_far.push(chunk).expect("the node's data is readable"));
                 Ok(())
             });
-            read.expect("a good snapshot");
-            let centre = restorer.expect("it is put back").finish().expect("a whole snapshot");
+            read.expect("a valid snapshot");
+            let centre =
+                restorer.expect("the restorer is present").finish().expect("a complete snapshot");
             (centre, snapshot.meta.last_log_id.map_or(0, |id| id.index))
         }
     };
@@ -81,7 +82,7 @@ pub async fn restore(data: &Path, upto: u64) -> Offline {
     assert_eq!(store.missing(), [], "{}", data.display());
     let mut in_segments = 0;
     for segment in store.segments() {
-        for logged in store.records(segment.from..=segment.to).expect("a good segment") {
+        for logged in store.records(segment.from..=segment.to).expect("a valid segment") {
             in_segments += 1;
             keep(logged.record);
         }
@@ -98,7 +99,7 @@ pub async fn restore(data: &Path, upto: u64) -> Offline {
     for entry in log.try_get_log_entries(range).await.expect("entries") {
         let Payload::Normal(bytes) = entry.payload else { continue };
         let index = entry.log_id.index;
-        let entry = decode_entry(bytes.0).expect("what a node wrote can be read");
+        let entry = decode_entry(bytes.0).expect("the node's data is readable");
         let mut events = Vec::new();
         centre.begin(index, entry.stamp);
         for submission in &entry.submissions {

@@ -91,17 +91,17 @@ async fn reply_is_sent_only_after_log_sync() {
     }
     cluster.wait_for(1, "cluster bootstrap complete");
     let clients = Clients::of(&cluster);
-    let operator = PrincipalId::new(ADMIN).expect("a proper name");
+    let operator = PrincipalId::new(ADMIN).expect("a valid name");
     let mut conversation = clients.talk(1, &operator).await;
     for number in 0..COMMANDS {
-        let name = Label::new(&text(number)).expect("a proper name");
-        let skill = SkillId::new(&format!("skill-{number}")).expect("a proper name");
+        let name = Label::new(&text(number)).expect("a valid name");
+        let skill = SkillId::new(&format!("skill-{number}")).expect("a valid name");
         let put = by_admin(ConfigCommand::PutSkill { skill, name, expected: None });
         let answer = conversation.ask(&put).await;
         assert!(matches!(answer, Answer::Committed { .. }), "{answer:?}");
     }
     cluster.stop_traced(1);
-    let calls = calls(&fs::read_to_string(&trace).expect("what strace wrote"));
+    let calls = calls(&fs::read_to_string(&trace).expect("the strace output"));
 
     // With one command in flight, nothing may be sent between the write of its entry and the sync,
     // and its reply must be sent between the sync and the next write.
@@ -111,14 +111,17 @@ async fn reply_is_sent_only_after_log_sync() {
     for call in &calls[begin..] {
         match call {
             Call::Write(number) => {
-                assert_eq!(*number, answers, "written before the last was answered: {calls:?}");
+                assert_eq!(
+                    *number, answers,
+                    "written before the previous command was acknowledged: {calls:?}"
+                );
                 waiting = Some((*number, false));
             }
             Call::Synced => waiting = waiting.map(|(number, _)| (number, true)),
             // If no command is pending, this is the remainder of a fragmented reply.
             Call::Send => {
                 if let Some((number, synced)) = waiting.take() {
-                    assert!(synced, "the answer to {number} left before the sync: {calls:?}");
+                    assert!(synced, "the response to {number} was sent before the sync: {calls:?}");
                     answers = number + 1;
                 }
             }

@@ -40,19 +40,19 @@ impl Scene {
 
     async fn dial(&self) -> BoxByteStream {
         let dial = TcpConnectorFrom { source: self.a }.connect(&self.front.to_string());
-        timeout(PATIENCE, dial).await.expect("in time").expect("the front listens")
+        timeout(PATIENCE, dial).await.expect("no timeout").expect("the proxy is listening")
     }
 
     async fn accept(&self) -> (TcpStream, SocketAddr) {
-        timeout(PATIENCE, self.listener.accept()).await.expect("in time").expect("a connection")
+        timeout(PATIENCE, self.listener.accept()).await.expect("no timeout").expect("a connection")
     }
 
     /// Opens a connection from A to B and delivers one byte over it.
     async fn connect(&self) -> (BoxByteStream, TcpStream) {
         let mut dialled = self.dial().await;
         let (mut accepted, from) = self.accept().await;
-        assert_eq!(from.ip(), self.a, "B sees who dials");
-        dialled.write_all(b"!").await.expect("it is open");
+        assert_eq!(from.ip(), self.a, "B sees the client's address");
+        dialled.write_all(b"!").await.expect("the item is open");
         assert_eq!(hear(&mut accepted, 1).await, b"!");
         (dialled, accepted)
     }
@@ -61,7 +61,7 @@ impl Scene {
 async fn hear(stream: &mut (impl AsyncReadExt + Unpin), count: usize) -> Vec<u8> {
     let mut bytes = vec![0; count];
     let heard = timeout(PATIENCE, stream.read_exact(&mut bytes)).await;
-    heard.expect("in time").expect("an open connection");
+    heard.expect("no timeout").expect("an open connection");
     bytes
 }
 
@@ -122,21 +122,21 @@ async fn black_hole_drops_data_and_eof_without_closing() {
     for (from, to) in [(scene.a, scene.b), (scene.b, scene.a)] {
         scene.proxy.set(from, to, Wire::BlackHole);
     }
-    a.write_all(b"lost").await.expect("nobody is told");
-    b.write_all(b"lost").await.expect("nobody is told");
+    a.write_all(b"lost").await.expect("the sender gets no error");
+    b.write_all(b"lost").await.expect("the sender gets no error");
     drop(gone);
     let mut late = scene.dial().await;
-    late.write_all(b"lost").await.expect("nobody is told");
-    assert!(hears_nothing(&mut b).await, "bytes came through");
-    assert!(hears_nothing(&mut left).await, "an end came through");
-    assert!(hears_nothing(&mut late).await, "a connection came through");
+    late.write_all(b"lost").await.expect("the sender gets no error");
+    assert!(hears_nothing(&mut b).await, "bytes passed through the partition");
+    assert!(hears_nothing(&mut left).await, "a close passed through the partition");
+    assert!(hears_nothing(&mut late).await, "a connection passed through the partition");
 
     // The old stream has a gap and stays silent; a new connection works.
     scene.proxy.heal();
     a.write_all(b"mute").await.unwrap();
     assert!(hears_nothing(&mut b).await);
     assert!(hears_nothing(&mut a).await);
-    assert!(hears_nothing(&mut left).await, "it is never told");
+    assert!(hears_nothing(&mut left).await, "the peer is never notified");
     scene.connect().await;
 }
 
@@ -145,7 +145,7 @@ async fn one_way_cut_leaves_reverse_direction_open() {
     let scene = Scene::new(3).await;
     let (mut a, mut b) = scene.connect().await;
     scene.proxy.set(scene.a, scene.b, Wire::BlackHole);
-    a.write_all(b"lost").await.expect("nobody is told");
+    a.write_all(b"lost").await.expect("the sender gets no error");
     b.write_all(b"heard").await.unwrap();
     assert_eq!(hear(&mut a, 5).await, b"heard");
     assert!(hears_nothing(&mut b).await);
@@ -157,7 +157,7 @@ async fn refusing_wire_or_missing_listener_refuses_connections() {
     let (mut a, mut b) = scene.connect().await;
     scene.proxy.set(scene.a, scene.b, Wire::Refusing);
     let mut refused = scene.dial().await;
-    let end = timeout(PATIENCE, refused.read(&mut [0; 1])).await.expect("in time");
+    let end = timeout(PATIENCE, refused.read(&mut [0; 1])).await.expect("no timeout");
     assert!(matches!(end, Err(_) | Ok(0)));
     // Existing connections stay open.
     a.write_all(b"on").await.unwrap();
@@ -169,8 +169,8 @@ async fn refusing_wire_or_missing_listener_refuses_connections() {
     let mut refused = TcpConnectorFrom { source: a }
         .connect(&front.to_string())
         .await
-        .expect("the front listens");
-    let end = timeout(PATIENCE, refused.read(&mut [0; 1])).await.expect("in time");
+        .expect("the proxy is listening");
+    let end = timeout(PATIENCE, refused.read(&mut [0; 1])).await.expect("no timeout");
     assert!(matches!(end, Err(_) | Ok(0)));
     drop(proxy);
 }
@@ -183,7 +183,7 @@ async fn sender_blocks_at_in_flight_limit() {
     let mut sent = 0;
     // B reads nothing. The limit allows for socket buffers in addition to the proxy's.
     while let Ok(written) = timeout(PATIENCE.min(Duration::from_secs(1)), a.write(&piece)).await {
-        sent += written.expect("it is open");
-        assert!(sent < 4 * BYTES_MAX as usize, "the proxy takes everything");
+        sent += written.expect("the item is open");
+        assert!(sent < 4 * BYTES_MAX as usize, "the proxy applies no backpressure");
     }
 }

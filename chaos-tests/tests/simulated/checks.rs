@@ -42,7 +42,7 @@ fn served_call_satisfies_all_invariants() {
     assert_good(&history);
     let verdicts = chaos_tests::checks::judge(&history, Default::default());
     let report = Report::new(7, 1, Default::default(), &history, &verdicts);
-    let json = serde_json::to_value(&report).expect("it is plain data");
+    let json = serde_json::to_value(&report).expect("the value serialises");
     assert_eq!(json["seed"], 7);
     assert_eq!(json["invariants"]["I5"], "true");
     assert_eq!(json["history_hash"].as_str().map(str::len), Some(32));
@@ -59,7 +59,7 @@ fn empty_history_is_unknown() {
 #[test]
 fn detects_lost_or_invented_contact() {
     let mut history = served().0.end();
-    let ending = history.ending.as_mut().expect("it ended");
+    let ending = history.ending.as_mut().expect("the run ended");
     ending.nodes[1].contacts.insert(contact("c-2"), ContactPlace::Queued);
     assert_bad(&history, Invariant::I1);
 
@@ -84,7 +84,7 @@ fn detects_second_live_offer() {
     if let ReplicaAct::Applied(entry) = &history.runs[0].acts[offered as usize - 1] {
         second = entry.events.iter().find(|e| is_offer(e)).cloned();
     }
-    let second = second.expect("it was offered");
+    let second = second.expect("the contact was offered");
     change(&mut history, after, &BOTH, |entry| entry.events.insert(0, second.clone()));
     assert_bad(&history, Invariant::I2);
     // The contact already occupies the only voice slot.
@@ -149,7 +149,7 @@ fn detects_reply_before_entry_is_durable() {
     // The same loss at the end of the log.
     let (story, _) = served();
     let mut history = story.end();
-    let ending = history.ending.as_mut().expect("it ended");
+    let ending = history.ending.as_mut().expect("the run ended");
     for node in &mut ending.nodes {
         node.applied -= 1;
     }
@@ -179,11 +179,11 @@ fn repeated_after_a_restart() -> (Story, u64, u64) {
     let expected = Some(acd::ids::Revision(0));
     let command = ConfigCommand::PutSkill { skill, name: label("Polish"), expected };
     let submission = request(&story, 1, command);
-    story.ask(submission.clone()).expect("it is carried out");
+    story.ask(submission.clone()).expect("the command is applied");
     story.restart();
     story.call("c-1");
     let repeated = story.index;
-    story.ask(submission).expect("it gets the first answer");
+    story.ask(submission).expect("a retry gets the original response");
     let asked_again = story.index;
     (story, repeated, asked_again)
 }
@@ -232,7 +232,10 @@ fn enqueued(history: &History) -> Event {
     let is_it = |event: &&Event| {
         matches!(event, Event::Contact { what: ContactEvent::Enqueued { .. }, .. })
     };
-    events.find_map(|events| events.iter().find(is_it)).cloned().expect("something came in")
+    events
+        .find_map(|events| events.iter().find(is_it))
+        .cloned()
+        .expect("a matching event was received")
 }
 
 #[test]
@@ -240,7 +243,7 @@ fn detects_missed_repeated_or_split_watch_entries() {
     let history = served().0.end();
     let edited = |edit: &dyn Fn(&mut Watched)| {
         let mut history = history.clone();
-        edit(history.watches.get_mut("board").expect("somebody watched"));
+        edit(history.watches.get_mut("board").expect("the watch exists"));
         assert_bad(&history, Invariant::I7);
     };
     edited(&|told| {
@@ -254,7 +257,7 @@ fn detects_missed_repeated_or_split_watch_entries() {
         }
     });
     let mut compacted = history.clone();
-    let told = compacted.watches.get_mut("board").expect("somebody watched");
+    let told = compacted.watches.get_mut("board").expect("the watch exists");
     told.truncate(6);
     told.push((0, Told::Compacted));
     told.push((0, Told::Closed));
@@ -266,7 +269,7 @@ fn detects_forgotten_watch() {
     let history = served().0.end();
     let ended = |how: Option<Told>| {
         let mut history = history.clone();
-        let told = history.watches.get_mut("board").expect("somebody watched");
+        let told = history.watches.get_mut("board").expect("the watch exists");
         told.truncate(6);
         told.extend(how.map(|how| (0, how)));
         history
@@ -291,7 +294,7 @@ fn detects_accepted_stale_token() {
     let present = story.token("c-1");
     story
         .asks("ada", WorkCommand::Accept { contact: id.clone(), token: old })
-        .expect_err("the token is old");
+        .expect_err("the token is stale");
     let refused = story.index;
     let mut history = story.end();
     assert_good(&history);
@@ -315,7 +318,7 @@ fn detects_accepted_stale_session() {
     let old = story.ready("ada");
     story.ready("ada");
     let ready = AgentCommand::Ready { agent: agent("ada"), epoch: old };
-    story.asks("ada", ready).expect_err("the session is old");
+    story.asks("ada", ready).expect_err("the session is stale");
     let refused = story.index;
     let mut history = story.end();
     assert_good(&history);
@@ -334,7 +337,7 @@ fn detects_diverging_replica() {
     change(&mut other_order, offered, &[2], |entry| entry.events.reverse());
     assert_bad(&other_order, Invariant::I9);
     let mut other_end = history;
-    other_end.ending.as_mut().expect("it ended").nodes[1].hash ^= 1;
+    other_end.ending.as_mut().expect("the run ended").nodes[1].hash ^= 1;
     assert_bad(&other_end, Invariant::I9);
 }
 
@@ -353,13 +356,13 @@ fn agreement_is_unknown_with_single_restarted_replica() {
 fn detects_failure_to_recover() {
     let history = served().0.end();
     let mut headless = history.clone();
-    headless.ending.as_mut().expect("it ended").nodes[1].leader = Some(2);
+    headless.ending.as_mut().expect("the run ended").nodes[1].leader = Some(2);
     assert_bad(&headless, Invariant::I10);
     let mut behind = history.clone();
-    behind.ending.as_mut().expect("it ended").nodes[1].applied -= 1;
+    behind.ending.as_mut().expect("the run ended").nodes[1].applied -= 1;
     assert_bad(&behind, Invariant::I10);
     let mut mute = history.clone();
-    let healed = mute.ending.as_ref().expect("it ended").healed;
+    let healed = mute.ending.as_ref().expect("the run ended").healed;
     for operation in mute.operations.iter_mut().filter(|o| o.called >= healed) {
         operation.outcome = Outcome::Unknown;
     }

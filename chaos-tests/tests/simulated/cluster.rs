@@ -61,7 +61,7 @@ pub(super) async fn begin(cluster: Cluster) -> Arc<Cluster> {
         }
         Runtime::sleep(Duration::from_millis(50)).await;
     }
-    panic!("the cluster does not found itself");
+    panic!("the cluster did not bootstrap");
 }
 
 pub(super) fn put_skill(name: &str) -> Submission {
@@ -157,8 +157,12 @@ fn log_time_is_set_once_after_full_cluster_outage() {
         Runtime::sleep(Duration::from_secs(20)).await;
         let _ = call(&world, &cluster, 1, put_skill("later")).await;
         Runtime::sleep(heartbeat).await;
-        assert_eq!(cluster.read(1, |centre| centre.clocks().gaps).unwrap(), gaps, "set once");
-        assert!(now(&cluster, 1) >= set_ms + 19_000, "and it goes on");
+        assert_eq!(
+            cluster.read(1, |centre| centre.clocks().gaps).unwrap(),
+            gaps,
+            "the clock is set only once"
+        );
+        assert!(now(&cluster, 1) >= set_ms + 19_000, "log time keeps advancing");
     });
 }
 
@@ -190,7 +194,7 @@ fn follower_outage_is_gap_even_within_one_term() {
 async fn until_led(world: &World, cluster: &Cluster, by: impl Fn(u64) -> bool) -> Duration {
     let began = world.now();
     while !cluster.leader().is_some_and(&by) {
-        assert!(world.now() - began < Duration::from_secs(3_600), "it never leads");
+        assert!(world.now() - began < Duration::from_secs(3_600), "the node never became leader");
         Runtime::sleep(Duration::from_millis(100)).await;
     }
     world.now() - began
@@ -314,7 +318,7 @@ fn voter_that_missed_previous_term_does_not_slow_leader() {
         // Leadership moves to the only voter that reaches all sites, whose quorum then needs `first`.
         let healed = world.now();
         while !cluster.leaders().contains(&third) {
-            assert!(world.now() - healed < Duration::from_secs(15), "leadership stays");
+            assert!(world.now() - healed < Duration::from_secs(15), "leadership did not move");
             Runtime::sleep(Duration::from_millis(1)).await;
         }
         world.crash(Host::Node(second));
@@ -420,7 +424,7 @@ fn leader_with_stalled_disk_steps_down_once_replaceable() {
         let stalled = cluster.node(first).unwrap();
         world.spawn_on(Host::Node(first), async move { stalled.call(&put_skill("lost")).await });
         Runtime::sleep(Duration::from_secs(10)).await;
-        assert_eq!(cluster.leaders(), [first], "one node alone is no majority");
+        assert_eq!(cluster.leaders(), [first], "a single node is not a quorum");
 
         cluster.start_node(down).await;
         // The leader keeps up its heartbeats, so only the leader itself can end the stall.

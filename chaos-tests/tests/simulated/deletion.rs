@@ -70,7 +70,7 @@ async fn write_records(cluster: &Arc<Cluster>) {
             return;
         }
     }
-    panic!("the node writes no records");
+    panic!("the node wrote no records");
 }
 
 /// Returns the records on the node's disk.
@@ -111,7 +111,7 @@ fn erasure_completes_despite_repeated_crashes() {
             cluster.disk(1).unwrap().crash_at_change(stops);
             NodeRuntime::sleep(Duration::from_secs(1)).await;
         }
-        assert!(stops > 5, "it stopped only {stops} times");
+        assert!(stops > 5, "the node stopped only {stops} times");
         assert_eq!(records(&cluster), expected);
     });
 }

@@ -25,7 +25,7 @@ const LEARNER: u64 = 4;
 async fn until(world: &World, what: &str, is_so: impl Fn() -> bool) {
     let began = world.now();
     while !is_so() {
-        assert!(world.now() - began < Duration::from_secs(120), "never: {what}");
+        assert!(world.now() - began < Duration::from_secs(120), "timed out: {what}");
         NodeRuntime::sleep(Duration::from_millis(100)).await;
     }
 }
@@ -47,7 +47,7 @@ fn node_learning_late_of_drill_does_not_end_it() {
         let mut cluster = Cluster::found(&world, &network, &CITIES, Profile::Metro, nobody());
         cluster.keep_everything();
         let cluster: Arc<Cluster> = begin(cluster).await;
-        let node = |number| cluster.node(number).expect("it runs");
+        let node = |number| cluster.node(number).expect("the process is running");
         let learns = || !node(1).raft().voter_ids().any(|voter| voter == LEARNER);
         until(&world, "three nodes vote", learns).await;
         let leader = cluster.leader().expect("a leader");
@@ -77,7 +77,7 @@ fn node_learning_late_of_drill_does_not_end_it() {
         let has_all = || node(LEARNER).state().last_applied() > missed;
         until(&world, "the learner has caught up", has_all).await;
         let drill = cluster.read(next, |centre| centre.running_drill().cloned());
-        let aborted = drill.flatten().expect("it goes on").aborted;
+        let aborted = drill.flatten().expect("the operation continues").aborted;
         assert!(aborted.is_none() && is_cut_off(), "{aborted:?}");
     });
 }

@@ -46,9 +46,13 @@ fn invariants_hold_under_every_fault_and_runs_are_deterministic() {
             false => run_seed(seed),
         });
         println!("seed {seed}: {:?}", report.faults);
-        assert!(report.faults.contains_key("disk_back"), "a disk goes back under every seed");
+        assert!(report.faults.contains_key("disk_back"), "every seed injects a disk rollback");
         let is_heard_late = report.faults.contains_key("former_leader");
-        assert_eq!(is_heard_late, kind == 3, "with five nodes, one hears a former leader late");
+        assert_eq!(
+            is_heard_late,
+            kind == 3,
+            "with five nodes, one receives a former leader's messages late"
+        );
         missing.retain(|name| !report.faults.contains_key(*name));
         seeds.push(seed);
         if missing.is_empty() {

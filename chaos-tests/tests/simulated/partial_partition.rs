@@ -122,7 +122,8 @@ fn heartbeats_of_a_leader_without_a_quorum_do_not_prevent_an_island() {
             let channel = transport.channel(&connector, node);
             let origin = Uri::from_static("https://quorumcall");
             let mut islands = IslandsClient::with_origin(channel, origin);
-            let response = islands.get_island(GetIslandRequest {}).await.expect("it is reachable");
+            let response =
+                islands.get_island(GetIslandRequest {}).await.expect("the node is reachable");
             responses.push((node.to_string(), response.into_inner()));
         }
         let seen = Looks::new(connector.as_str(), site, true).take(0, responses, None);
@@ -220,8 +221,8 @@ fn site_is_served_through(kind: Relay) {
         .await
         {
             Answer::Committed { index, reply } => {
-                let node = cluster.node(relay).expect("it runs");
-                node.state().wait_applied(index).await.expect("it runs");
+                let node = cluster.node(relay).expect("the process is running");
+                node.state().wait_applied(index).await.expect("the process is running");
                 reply
             }
             answer => panic!("{answer:?}"),

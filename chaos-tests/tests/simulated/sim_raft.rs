@@ -193,7 +193,7 @@ impl Subject for Cluster {
         // Run as a task of the host, so that Raft's own tasks belong to the host too. A crash
         // cancels it, and the code that crashed the host then restarts it.
         if let Ok(raft) = self.world.spawn_on(Host::Node(node), raft).await {
-            let raft = raft.expect("a log that opens");
+            let raft = raft.expect("the log opens");
             lock(&self.running).insert(node, (raft, machine));
         }
     }
@@ -370,7 +370,7 @@ fn fails(seed: u64, leader_restore: bool) -> bool {
                 cluster.start(node).await;
             }
             let members: BTreeMap<_, _> = nodes.map(|node| (node, Member::default())).into();
-            let first = cluster.raft(1).expect("it was started");
+            let first = cluster.raft(1).expect("the process was started");
             first.initialize(members).await.expect("a new cluster");
 
             let writer = world.spawn_on(Host::Client(1), write(cluster.clone(), 0, WINDOW));
@@ -420,7 +420,7 @@ fn log_passes_openraft_storage_suite() {
         let stores = Stores { world, built: Mutex::new(0) };
         Suite::<SimTypes, SimLog, Machine, Stores, ()>::test_all(stores)
             .await
-            .expect("the contract is kept");
+            .expect("the storage conformance suite passes");
     });
 }
 

@@ -106,7 +106,7 @@ impl Story {
         self.pass(silence_ms);
         self.recorder.leaderless(from, self.recorder.now());
         let submission = Submission::new(principal(who), command.into());
-        self.apply(submission, LogTime(MORNING + from)).expect("it is carried out");
+        self.apply(submission, LogTime(MORNING + from)).expect("the command is applied");
     }
 
     fn apply(&mut self, submission: Submission, stamp: LogTime) -> Answer {
@@ -139,13 +139,13 @@ impl Story {
     }
 
     pub fn must(&mut self, who: &str, command: impl Into<Command>) -> Reply {
-        self.asks(who, command).expect("it is carried out")
+        self.asks(who, command).expect("the command is applied")
     }
 
     pub fn ready(&mut self, name: &str) -> SessionEpoch {
         let log_in = AgentCommand::LogIn { agent: agent(name), node: NodeId(1) };
         let Reply::LoggedIn { epoch, .. } = self.must(name, log_in) else {
-            unreachable!("a log-in is answered with a session")
+            unreachable!("a login returns a session")
         };
         self.must(name, AgentCommand::Ready { agent: agent(name), epoch });
         epoch
@@ -156,8 +156,8 @@ impl Story {
     }
 
     pub fn token(&self, id: &str) -> OfferToken {
-        let live = self.centre.contact(&contact(id)).expect("it is live");
-        live.stage.engagement().expect("it is with an agent").token
+        let live = self.centre.contact(&contact(id)).expect("the contact is live");
+        live.stage.engagement().expect("the contact has an agent").token
     }
 
     pub fn tick(&mut self) {
@@ -244,13 +244,13 @@ pub fn offer_in<'a>(entry: &'a mut AppliedEntry, id: &str) -> &'a mut Event {
         Event::Contact { contact, what: ContactEvent::Offered { .. } } => contact.as_str() == id,
         _ => false,
     };
-    entry.events.iter_mut().find(is_it).expect("it is offered in that entry")
+    entry.events.iter_mut().find(is_it).expect("the entry contains the offer")
 }
 
 /// Returns the verdict for one invariant.
 pub fn verdict(history: &History, invariant: Invariant) -> Verdict {
     let bounds = Bounds { drained: 120_000, ..Bounds::default() };
-    judge(history, bounds).remove(&invariant).expect("every invariant is judged")
+    judge(history, bounds).remove(&invariant).expect("every invariant has a verdict")
 }
 
 /// Asserts that every invariant holds.

@@ -29,7 +29,7 @@ const PATIENCE: Duration = Duration::from_secs(60);
 async fn until(world: &World, what: &str, is_so: impl Fn() -> bool) {
     let began = world.now();
     while !is_so() {
-        assert!(world.now() - began < PATIENCE, "never: {what}");
+        assert!(world.now() - began < PATIENCE, "timed out: {what}");
         NodeRuntime::sleep(MOMENT).await;
     }
 }
@@ -72,7 +72,7 @@ fn rolled_back_node_rejects_candidate_missing_its_entries() {
         };
         until(&world, "the node notices it", notices).await;
         world.crash(leader);
-        assert!(entry(back).is_none(), "it must not have caught up yet");
+        assert!(entry(back).is_none(), "the node must not have caught up yet");
         NodeRuntime::sleep(Duration::from_secs(20)).await;
         assert_eq!(cluster.leader(), None, "neither of the two has the entry");
 
@@ -122,7 +122,7 @@ fn rolled_back_node_forms_quorum_with_complete_peer() {
             NodeRuntime::sleep(MOMENT).await;
         }
         let has_it = || cluster.log(1).entries().iter().any(|entry| entry.log_id.index == index);
-        assert!(has_it(), "what was acknowledged");
+        assert!(has_it(), "the acknowledged entry survives");
     });
 }
 
@@ -190,7 +190,7 @@ fn rolled_back_leader_does_not_lead_with_missing_entries() {
         let remembers = || cluster.log(leads).durable_vote().unwrap().leader_id > before;
         until(&world, "it is told of the vote that it forgot", remembers).await;
         world.crash(Host::Node(other));
-        assert!(entry(&cluster, leads, index).is_none(), "it must not have caught up yet");
+        assert!(entry(&cluster, leads, index).is_none(), "the node must not have caught up yet");
         NodeRuntime::sleep(Duration::from_secs(20)).await;
         assert_eq!(cluster.leader(), None, "neither of the two has the entry");
 
@@ -275,7 +275,7 @@ fn rolled_back_node_does_not_vote_twice_in_term() {
         world.crash(Host::Node(back));
         network.partition(&[&[Host::Node(back)], &[Host::Node(leads)]]);
         older.start(&cluster, back).await;
-        assert!(vote(back) < given, "it has forgotten it");
+        assert!(vote(back) < given, "the node has lost its vote");
         let candidate = LeaderId { node_id: other, ..given };
         let request = VoteRequest {
             vote: Some(vote_to_stored(&Vote { leader_id: candidate, committed: false })),
@@ -320,7 +320,10 @@ fn rolled_back_sole_voter_does_not_overwrite_learners_entries() {
         until(&world, "the voter notices it", notices).await;
         NodeRuntime::sleep(Duration::from_secs(20)).await;
         assert_eq!(cluster.leader(), None);
-        assert!(entry(&cluster, voter, index).is_none(), "it writes nothing else there");
+        assert!(
+            entry(&cluster, voter, index).is_none(),
+            "the voter writes no other entry at that index"
+        );
     });
 }
 
@@ -355,7 +358,7 @@ fn rolled_back_node_waits_only_for_acknowledged_entries() {
         };
         until(&world, "the node notices it", notices).await;
         world.crash(Host::Node(leads));
-        assert!(entry(&cluster, back, index).is_none(), "it must not have caught up yet");
+        assert!(entry(&cluster, back, index).is_none(), "the node must not have caught up yet");
         until(&world, "the two go on", || cluster.leader() == Some(other)).await;
         until(&world, "the node has it again", || has_applied(&cluster, back, index)).await;
     });

@@ -31,7 +31,10 @@ fn every_invariant_holds_without_bugs_and_runs_are_deterministic() {
     }
     println!("{coverage}");
     assert_eq!(play(1, Broken::Nothing).hash(), hashes[0]);
-    assert!(hashes[1..].iter().all(|hash| *hash != hashes[0]), "another seed is another history");
+    assert!(
+        hashes[1..].iter().all(|hash| *hash != hashes[0]),
+        "a different seed gives a different history"
+    );
 }
 
 /// Runs seeds until a check fails, and returns the violated invariants.

@@ -79,7 +79,7 @@ impl Service<Uri> for FreezingNode {
     fn call(&mut self, _: Uri) -> Self::Future {
         let (client, system) = duplex(BUFFER_BYTES);
         let (process, node) = duplex(BUFFER_BYTES);
-        self.dialled.send(node).expect("it serves");
+        self.dialled.send(node).expect("the server is running");
         tokio::spawn(carry(system, process, self.frozen.subscribe()));
         ready(Ok(TokioIo::new(client)))
     }

@@ -62,13 +62,13 @@ pub struct FakeNode {
 /// Returns a bound socket that is not yet listening. Several such sockets can share an address.
 fn bound(address: SocketAddr) -> TcpSocket {
     let socket = TcpSocket::new_v4().expect("a socket");
-    socket.set_reuseaddr(true).expect("it is new");
+    socket.set_reuseaddr(true).expect("a new object has no previous value");
     socket.bind(address).expect("the address is free");
     socket
 }
 
 fn listen(address: SocketAddr) -> TcpListener {
-    bound(address).listen(128).expect("nobody else listens")
+    bound(address).listen(128).expect("the address has no other listener")
 }
 
 impl FakeNode {
@@ -76,7 +76,7 @@ impl FakeNode {
     pub fn start(index: u64) -> Self {
         let shared = Shared::new(index);
         let port = bound((Ipv4Addr::LOCALHOST, 0).into());
-        let address = port.local_addr().expect("an address");
+        let address = port.local_addr().expect("a valid address");
         // Outside Linux, the reservation would prevent listening on the port.
         let port = cfg!(target_os = "linux").then_some(port);
         let node = Self { address, _port: port, shared };
@@ -92,7 +92,7 @@ impl FakeNode {
             .serve_with_incoming(TcpIncoming::from(listener));
         tokio::spawn(async move {
             tokio::select! {
-                served = server => served.expect("it serves"),
+                served = server => served.expect("the server is running"),
                 dead = lives.wait_for(|lives| !lives) => drop(dead),
             }
         });
@@ -185,7 +185,7 @@ impl Shared {
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().expect("nobody panics with it")
+        self.state.lock().expect("the lock is not poisoned")
     }
 
     /// Returns the response to a command.

@@ -340,7 +340,7 @@ mod tests {
             "dialplan":{"context":"from-trunk","exten":"600","priority":2,"app_name":"Stasis","app_data":"quorumcall,call,support"},
             "channelvars":{"QC_CONTACT":"","QC_ACCOUNT":"12345"}}}"#;
         let Ok(Event::StasisStart { args, channel, .. }) = serde_json::from_str(text) else {
-            panic!("it is a StasisStart");
+            panic!("expected a StasisStart event");
         };
         assert_eq!((args[1].as_str(), channel.phone()), ("support", Some("trunk")));
         assert_eq!(channel.variable("QC_ACCOUNT"), Some("12345"));
@@ -371,7 +371,7 @@ mod tests {
                 "endpoint":{{"technology":"PJSIP","resource":"anna","state":"{state}","channel_ids":[]}}}}"#
             );
             let Ok(Event::PeerStatusChange { endpoint }) = serde_json::from_str(&text) else {
-                panic!("it is a PeerStatusChange");
+                panic!("expected a PeerStatusChange event");
             };
             assert_eq!((endpoint.resource.as_str(), endpoint.is_offline()), ("anna", is_offline));
         }
@@ -416,7 +416,7 @@ mod tests {
             ..
         }) = serde_json::from_str(text)
         else {
-            panic!("it is a BridgeAttendedTransfer");
+            panic!("expected a BridgeAttendedTransfer event");
         };
         let asks = (*first, transferee.map(|channel| *channel));
         let talks = (*second, transfer_target.map(|channel| *channel));
@@ -426,7 +426,7 @@ mod tests {
             assert_eq!(transfer.asked.as_deref(), Some("marko"));
             assert_eq!(transfer.second.as_deref(), Some("asks"));
         }
-        assert_eq!(Transfer::joined([asks.clone(), asks]), None, "nobody is a customer");
-        assert_eq!(Transfer::joined([talks.clone(), talks]), None, "both are");
+        assert_eq!(Transfer::joined([asks.clone(), asks]), None, "neither party is a customer");
+        assert_eq!(Transfer::joined([talks.clone(), talks]), None, "both parties are customers");
     }
 }

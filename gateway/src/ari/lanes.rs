@@ -65,9 +65,9 @@ mod tests {
         assert_eq!([lanes.choose(1, "ann"), lanes.choose(2, "ann")], [0, 0]);
         assert_eq!([lanes.choose(3, "oleh"), lanes.choose(4, "vira")], [1, 2]);
         lanes.answered(3);
-        assert_eq!(lanes.choose(5, "petro"), 1, "nobody waits there");
+        assert_eq!(lanes.choose(5, "petro"), 1, "that lane has no pending requests");
         lanes.answered(1);
-        assert_eq!(lanes.choose(6, "ann"), 0, "the second one has no answer");
+        assert_eq!(lanes.choose(6, "ann"), 0, "the second request is still pending");
         lanes.answered(2);
         lanes.answered(6);
         lanes.answered(4);

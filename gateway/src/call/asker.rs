@@ -93,7 +93,7 @@ mod tests {
         assert_eq!(said(near.rings()), Some(stored::ListenerPhone::Rings));
         assert_eq!((near.on_channel_ended(BUSY), far.rings()), (None, None));
         let mut heard = far.clone();
-        assert_eq!(heard.on_channel_ended(NORMAL), None, "it has rung");
+        assert_eq!(heard.on_channel_ended(NORMAL), None, "the phone has already rung");
         assert_eq!(said(far.on_channel_ended(BUSY)), Some(stored::ListenerPhone::Busy));
         assert_eq!(
             said(asker("lviv").on_channel_ended(NORMAL)),

@@ -36,7 +36,7 @@ fn shared() -> Arc<Shared> {
         application: "quorumcall".into(),
     };
     let config = Config {
-        site: SiteId::new("lviv").expect("an id"),
+        site: SiteId::new("lviv").expect("a valid ID"),
         asterisk: login,
         has_transfer_fix: false,
         numbers: NumberPlan::default(),
@@ -342,7 +342,7 @@ fn customer_is_requeued_when_agent_channel_is_lost() {
     let ends = "DELETE qc-talk-pbx1-1.0-2";
     assert_eq!(story.wants(), [ends, "POST moh", "wake announce", "work something else"]);
     story.happens(Happened::Transferred(Transferred::default()));
-    assert!(story.wants().is_empty(), "they wait already");
+    assert!(story.wants().is_empty(), "the caller is already waiting");
     story.ring(8, "borys", true);
     assert_eq!(story.wants(), ["POST create"]);
 }
@@ -407,7 +407,7 @@ fn oversized_caller_data_is_trimmed_to_fit() {
         Act::Submit(Command::Enqueue(enqueue)) => Some(enqueue),
         _ => None,
     });
-    let attributes = enqueue.expect("it comes in").attributes;
+    let attributes = enqueue.expect("the call is enqueued").attributes;
     assert!(acd::text::Attributes::new(&attributes).is_ok(), "{} bytes", attributes.len());
 }
 

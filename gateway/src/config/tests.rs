@@ -20,7 +20,7 @@ fn a_short_file_is_enough() {
     let dial = |phone, site| config.phones.endpoint("lviv", phone, site);
     assert_eq!(dial("anna", "lviv").as_deref(), Some("PJSIP/anna"));
     assert_eq!(dial("anna", "kyiv").as_deref(), Some("PJSIP/anna@kyiv"));
-    assert_eq!(dial("+380441234567", "kyiv"), None, "no line is named");
+    assert_eq!(dial("+380441234567", "kyiv"), None, "no trunk is configured");
 }
 
 #[test]
@@ -50,7 +50,7 @@ fn http_needs_no_asterisk_but_requires_tls_off_loopback() {
         ("listen = \"127.0.0.1:80\"\nkey = \"k.pem\"", "must be set together"),
         ("listen = \"localhost\"", "127.0.0.1:8080"),
     ] {
-        let error = load(http).err().expect("it is refused");
+        let error = load(http).err().expect("the input is rejected");
         assert!(error.contains(words), "{error}");
     }
 }
@@ -68,10 +68,10 @@ fn pages_section_requires_http_section() {
     let here = "[http]\nlisten = \"127.0.0.1:8080\"";
     let served = load(&format!("{here}\n{pages}")).expect("a configuration");
     assert!(served.http.is_some_and(|http| http.pages.is_some()));
-    let refused = load(pages).err().expect("nobody listens");
+    let refused = load(pages).err().expect("no listener is configured");
     assert!(refused.contains("[http]"), "{refused}");
     let tls = format!("{here}\ncertificate = \"c.pem\"\nkey = \"k.pem\"\n{pages}");
-    let refused = load(&tls).err().expect("the browser would not find them");
+    let refused = load(&tls).err().expect("the pages would be unreachable for the browser");
     assert!(refused.contains("pages.address"), "{refused}");
 }
 
@@ -90,7 +90,7 @@ fn errors_name_the_invalid_setting() {
         ("[asterisk]\npassword = \"x\"\n[numbers.sites.odesa]\narea = \"48\"\n", "country"),
         ("[asterisk]\npassword = \"x\"\n[waiting]\npatience = \"soon\"\n", "45s"),
     ] {
-        let error = load(&format!("{head}{text}")).err().expect("it is refused");
+        let error = load(&format!("{head}{text}")).err().expect("the input is rejected");
         assert!(error.contains(words), "{error}");
     }
 }
@@ -182,7 +182,7 @@ fn sample_mentions_every_accepted_key() {
     let tables = tables.map(|table| format!("identity = \"me\"\nsite = \"lviv\"\n[{table}]\n"));
     for before in std::iter::once(String::new()).chain(tables) {
         // The error for an unknown key lists all valid keys.
-        let error = load(&format!("{before}unknown = 1\n")).err().expect("it is refused");
+        let error = load(&format!("{before}unknown = 1\n")).err().expect("the input is rejected");
         let (_, keys) = error.split_once("expected").expect(&error);
         let keys: Vec<&str> = keys.split('`').skip(1).step_by(2).collect();
         assert!(!keys.is_empty(), "{error}");

@@ -190,9 +190,13 @@ mod tests {
         };
         assert_eq!(alone("connected", 7, Some("7,202,borys")), second("202", Some("borys")));
         assert_eq!(alone("held", 7, Some("7,600,")), second("600", None));
-        assert_eq!(alone("connected", 7, Some("6,202,borys")), Alone::Over, "an earlier agent had");
-        assert_eq!(alone("held", 6, None), Alone::Over, "another agent has them");
-        assert_eq!(alone("offered", 7, None), Alone::Over, "the phone is yet to ring");
+        assert_eq!(
+            alone("connected", 7, Some("6,202,borys")),
+            Alone::Over,
+            "it was an earlier agent who hung up"
+        );
+        assert_eq!(alone("held", 6, None), Alone::Over, "another agent has the customer");
+        assert_eq!(alone("offered", 7, None), Alone::Over, "the phone has not rung yet");
         assert_eq!(Alone::new(None, 7, None), Alone::Over);
     }
 }

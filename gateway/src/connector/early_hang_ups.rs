@@ -138,7 +138,7 @@ mod tests {
         assert_eq!(
             early.hangs_up(&talk(8), "trunk", asked),
             ChannelAction::EndConversation,
-            "it has another customer"
+            "the agent has another customer"
         );
         assert_eq!(early.hangs_up(&talk(7), "trunk", asked), ChannelAction::Waits);
         assert_eq!(early.refused(&talk(7)).as_deref(), Some("trunk"));
@@ -147,7 +147,7 @@ mod tests {
         assert_eq!(
             early.hangs_up(&talk(7), "trunk", later),
             ChannelAction::EndConversation,
-            "they have talked on"
+            "the conversation has continued"
         );
     }
 
@@ -155,7 +155,7 @@ mod tests {
     fn rejection_before_hang_up_still_requeues_customer() {
         let (mut early, asked) = (EarlyHangUps::default(), Instant::now());
         early.asks(talk(7), asked);
-        assert_eq!(early.refused(&talk(7)), None, "the phone is still there");
+        assert_eq!(early.refused(&talk(7)), None, "the phone is still connected");
         assert_eq!(early.hangs_up(&talk(7), "trunk", asked), ChannelAction::NeedsAgent);
         // The agent tries again with another number.
         early.asks(talk(7), asked);

@@ -398,9 +398,9 @@ mod tests {
     fn conversation_ends_with_its_last_channel() {
         let mut far = RemoteCalls::default();
         let of_lviv = [("QC_CONTACT", "pbx2-1.0"), ("QC_TOKEN", "7")];
-        assert!(far.see(&line("trunk", &of_lviv)), "it is to be watched");
+        assert!(far.see(&line("trunk", &of_lviv)), "the channel must be watched");
         assert!(!far.see(&line("anna", &of_lviv)) && !far.see(&line("caller", &of_lviv[..1])));
-        assert_eq!(far.over("caller"), None, "no agent has them by this line");
+        assert_eq!(far.over("caller"), None, "no agent is connected through this channel");
         assert_eq!(far.over("anna"), None);
         assert_eq!(far.over("trunk"), Some(Talk { contact: "pbx2-1.0".into(), token: 7 }));
         assert_eq!(far.over("trunk"), None);
@@ -437,15 +437,15 @@ mod tests {
         far.see(&at("lena"));
         assert!(in_doubt(&far).is_empty());
         far.lost_cluster();
-        assert_eq!(in_doubt(&far), ["lena"], "another city may be quicker to find the new cluster");
+        assert_eq!(in_doubt(&far), ["lena"], "another site may find the new cluster sooner");
         far.on_cluster_connected(Some(1));
-        assert!(in_doubt(&far).is_empty(), "it was away for a moment");
+        assert!(in_doubt(&far).is_empty(), "the disconnection was brief");
         far.on_cluster_connected(Some(2));
         far.see(&at("lena"));
         far.see(&at("marko"));
         assert_eq!(in_doubt(&far), ["lena"]);
         far.is_known(&Talk { contact: "pbx2-1.0".into(), token: 7 }, Some(2));
-        assert!(in_doubt(&far).is_empty(), "the cluster says that it knows");
+        assert!(in_doubt(&far).is_empty(), "the cluster confirms that it knows the call");
         far.on_cluster_connected(Some(3));
         far.over("lena");
         assert_eq!(in_doubt(&far), ["marko"]);
@@ -488,7 +488,11 @@ mod tests {
         );
         let caller = stored::Channel::Voice.into();
         let caller = ContactStatus { channel: caller, ..callback("accepted", None) };
-        assert_eq!(RemoteCallState::of(&caller, 7), RemoteCallState::Hosted, "nobody calls them");
+        assert_eq!(
+            RemoteCallState::of(&caller, 7),
+            RemoteCallState::Hosted,
+            "no callback is being placed"
+        );
         let stranded = ContactStatus { stage: "stranded".into(), with: None, ..caller };
         assert_eq!(RemoteCallState::of(&stranded, 7), RemoteCallState::Stranded);
     }
@@ -500,7 +504,7 @@ mod tests {
         assert_eq!(
             RemoteCallState::of(&orphaned, 6),
             RemoteCallState::Over,
-            "another agent has it"
+            "another agent has the contact"
         );
     }
 
@@ -509,7 +513,10 @@ mod tests {
         let refused = |code: &str| ClientError::Refused { code: code.into(), message: "".into() };
         assert!(!is_known::<()>(&Err(refused("wrong-state"))));
         assert!(!is_known::<()>(&Err(ClientError::Unknown { last: "".into() })));
-        assert!(is_known::<()>(&Err(refused("stale-token"))), "somebody else has said it");
+        assert!(
+            is_known::<()>(&Err(refused("stale-token"))),
+            "another party has already reported it"
+        );
         assert!(is_known(&Ok(())));
     }
 }

@@ -129,7 +129,7 @@ mod tests {
         // Other channels are unaffected.
         ends.record_unhold("lenas", begun + TRANSFER_REPORT_TIMEOUT);
         assert!(ends.keeps("boryss") && !ends.keeps("lenas"));
-        assert!(ends.release("boryss"), "the report has come");
+        assert!(ends.release("boryss"), "the report has arrived");
         assert!(!ends.release("boryss") && !ends.release("lenas"));
     }
 
@@ -141,10 +141,10 @@ mod tests {
         assert_eq!(
             ends.keep("annas", begun + TRANSFER_REPORT_TIMEOUT),
             None,
-            "they have talked on"
+            "the conversation has continued"
         );
         ends.record_unhold("annas", begun);
-        assert!(!ends.release("annas"), "the line is still there");
+        assert!(!ends.release("annas"), "the channel is still up");
         assert_eq!(ends.keep("annas", begun), None);
     }
 }

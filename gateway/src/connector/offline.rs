@@ -227,12 +227,12 @@ mod tests {
         let (mut offline, lost) = (Offline::default(), Instant::now());
         let later = lost + DEFAULT_PROBE_TIMEOUT;
         assert!(offline.note("kyiv", true, lost));
-        assert!(!offline.note("kyiv", true, later), "it is told twice");
+        assert!(!offline.note("kyiv", true, later), "a duplicate report changes nothing");
         assert!(offline.silence("kyiv", lost).is_some());
         offline.answers("kyiv");
-        assert!(offline.silence("kyiv", lost).is_none(), "it has answered");
+        assert!(offline.silence("kyiv", lost).is_none(), "the peer has responded");
         assert!(offline.note("kyiv", true, later));
-        assert!(offline.silence("kyiv", lost).is_none(), "it has answered in between");
+        assert!(offline.silence("kyiv", lost).is_none(), "the peer has responded in the meantime");
         // The endpoint comes back unobserved, then goes offline again.
         offline.lost_touch();
         assert!(offline.note("kyiv", true, lost));
@@ -243,13 +243,13 @@ mod tests {
         let mut offline = Offline::default();
         let lost = Instant::now();
         offline.note("anna", true, lost);
-        let anna = offline.silence("anna", lost).expect("it is silent");
+        let anna = offline.silence("anna", lost).expect("the peer is unreachable");
         let ann = || vec!["anns".to_owned()];
         assert!(anna.look(Vec::new()).is_empty());
         // Anna hears nothing, and holds the customer from the desktop.
-        assert!(anna.look(ann()).is_empty(), "it may answer the next question");
+        assert!(anna.look(ann()).is_empty(), "the phone may respond to the next probe");
         assert_eq!(anna.look(ann()), ann());
-        assert!(anna.look(Vec::new()).is_empty(), "they are no longer on hold");
+        assert!(anna.look(Vec::new()).is_empty(), "the customer is no longer on hold");
     }
 
     #[test]
@@ -272,7 +272,7 @@ mod tests {
             {"technology":"PJSIP","resource":"anna","state":"offline","channel_ids":["qc-7"]},
             {"technology":"PJSIP","resource":"borys","state":"online","channel_ids":["qc-8"]},
             {"technology":"PJSIP","resource":"vira","state":"offline","channel_ids":[]}]"#;
-        assert_eq!(silent(states), ["anna"], "nobody talks with Vira");
+        assert_eq!(silent(states), ["anna"], "Vira is not in a call");
         assert!(silent(r#"{"message":"No Endpoints found"}"#).is_empty());
     }
 

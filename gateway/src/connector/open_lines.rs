@@ -145,13 +145,17 @@ mod tests {
     fn channel_end_is_reported_with_original_identifiers() {
         let mut lines = OpenLines::default();
         lines.see("1", "+380441234567".into(), None);
-        assert_eq!(lines.end("1"), None, "the cluster has never heard of it");
+        assert_eq!(lines.end("1"), None, "the cluster never knew the channel");
         lines.see("2", "+380441234567".into(), None);
         let told = lines.stays("2").unwrap();
         lines.see("2", "+380447654321".into(), Some("later"));
         assert_eq!(lines.stays("2").as_ref(), Some(&told));
         assert_eq!(lines.end("2"), Some(OnTheLine { stays: false, ..told }));
         lines.see("2", "+380447654321".into(), Some("later"));
-        assert_eq!(lines.stays("2"), None, "an answer from before its end has it");
+        assert_eq!(
+            lines.stays("2"),
+            None,
+            "a response from before the channel ended still lists it"
+        );
     }
 }

@@ -95,6 +95,6 @@ mod tests {
         let known = pairs.bridges();
         pairs.add("qc-pair-3", ["iryna".into(), "bank".into()]);
         pairs.forget(&known);
-        assert!(!pairs.has("olha") && pairs.has("iryna"), "it was made after the question");
+        assert!(!pairs.has("olha") && pairs.has("iryna"), "the pair was created after the query");
     }
 }

@@ -421,7 +421,10 @@ mod tests {
     fn phone_is_notified_after_consultation_channel_ends() {
         let (mut transfers, second) = (Transfers::default(), "asks".to_owned());
         assert!(transfers.begin("annas", "202", Some(&second)));
-        assert!(!transfers.begin("annas", "202", Some(&second)), "it is told twice");
+        assert!(
+            !transfers.begin("annas", "202", Some(&second)),
+            "a duplicate report changes nothing"
+        );
         assert_eq!(transfers.defer_until_consultation_ends("annas"), Some(second));
         assert_eq!(transfers.second_is_over("asks").as_deref(), Some("annas"));
         assert_eq!(transfers.second_is_over("asks"), None);
@@ -439,7 +442,7 @@ mod tests {
         assert!(!transfers.begin("annas", "299", None));
         assert!(transfers.is_gone("annas"));
         transfers.forget("annas");
-        assert!(!transfers.is_gone("annas"), "nothing is left of it");
+        assert!(!transfers.is_gone("annas"), "no trace remains in the state");
     }
 
     #[test]

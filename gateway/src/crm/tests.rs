@@ -48,7 +48,7 @@ async fn crm_response_is_applied_to_contact() {
     let played = Played::start(Does::Answer(200, answer)).await;
     let Known { contact, plain } = ask(&played, LONG_MS).await;
     assert_eq!((contact.priority, contact.preferred.as_deref()), (7, Some("anna")));
-    let plain = plain.expect("the cluster may refuse the answer");
+    let plain = plain.expect("the cluster may reject the CRM's response");
     assert_eq!((plain.priority, plain.preferred), (0, None));
     assert_eq!(contact.asked_for, plain.asked_for);
 
@@ -79,7 +79,7 @@ async fn lookup_uses_normalised_number() {
         let (site, attributes) = (site.map(str::to_owned), attributes.clone().into());
         let new = stored::Enqueue { site, attributes, ..caller("Ann") };
         let Known { contact, .. } = crm.ask(new.clone()).await;
-        assert_eq!(contact.attributes, new.attributes, "the cluster completes it");
+        assert_eq!(contact.attributes, new.attributes, "the cluster completes the attributes");
         let (_, body) = played.requests().pop().expect("a question");
         let asked: serde_json::Value = serde_json::from_str(&body).expect("JSON");
         assert_eq!(asked["attributes"]["from"], whole);
@@ -147,7 +147,7 @@ fn fingerprint_identifies_retries() {
 #[tokio::test(start_paused = true)]
 async fn only_queues_with_lookup_url_delay_contacts() {
     let crm = Crm::new(None, NumberPlan::default());
-    assert!(crm.may_ask("support"), "nobody knows yet");
+    assert!(crm.may_ask("support"), "the setting is not known yet");
     assert_eq!(crm.ask(caller("Ann")).await.contact, caller("Ann"));
     crm.learn(vec![card(Some("https://crm.example:8443/?phone={from}"), None)]);
     assert!(!crm.may_ask("support") && !crm.may_ask("sales"));

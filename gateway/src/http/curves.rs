@@ -106,7 +106,7 @@ mod tests {
             |end| interval_counters(Some(metrics.clone()), end).map(|counters| counters.offered);
         assert_eq!(offered(start), Some(2));
         assert_eq!(offered(start + INTERVAL.0), Some(1));
-        assert_eq!(offered(start + 2 * INTERVAL.0), None, "nothing newer was kept");
+        assert_eq!(offered(start + 2 * INTERVAL.0), None, "no newer data was stored");
         assert_eq!(interval_counters(None, start), None);
     }
 }

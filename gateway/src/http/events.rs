@@ -336,8 +336,8 @@ mod tests {
         let token = api::Token { epoch: 5, index: 41 };
         let text = written(&happened, token, "//c").expect("three events");
         let ids: Vec<_> = text.lines().filter(|line| line.starts_with("id:")).collect();
-        assert_eq!(ids, ["id: 5-41"], "text stays text: {text}");
-        assert!(text.contains("\n\nid: 5-41\ndata: "), "at the last: {text}");
+        assert_eq!(ids, ["id: 5-41"], "text is escaped: {text}");
+        assert!(text.contains("\n\nid: 5-41\ndata: "), "the ID is on the last event: {text}");
         let events = text.lines().filter_map(|line| line.strip_prefix("data: "));
         let events: Vec<Value> =
             events.map(|event| serde_json::from_str(event).expect("JSON")).collect();

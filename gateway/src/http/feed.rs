@@ -169,8 +169,14 @@ mod tests {
         assert!(send(&program, KEEP_ALIVE.to_owned()).await.is_none());
         assert_eq!(begun.elapsed().as_secs(), SEND_TIMEOUT.as_secs());
         texts.recv().await.expect("a text");
-        assert!(send(&program, KEEP_ALIVE.to_owned()).await.is_some(), "it reads again in time");
+        assert!(
+            send(&program, KEEP_ALIVE.to_owned()).await.is_some(),
+            "the client resumes reading before the timeout"
+        );
         drop(texts);
-        assert!(send(&program, KEEP_ALIVE.to_owned()).await.is_none(), "it has left");
+        assert!(
+            send(&program, KEEP_ALIVE.to_owned()).await.is_none(),
+            "the client has disconnected"
+        );
     }
 }

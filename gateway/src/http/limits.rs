@@ -222,13 +222,13 @@ mod tests {
         let (usage, key) = (Usage::default(), PublicKey::of_program([1; 32]));
         usage.accept(&key);
         for _ in 0..200 {
-            usage.count(&key, Share::Reads, OFFICE).expect("within its share");
+            usage.count(&key, Share::Reads, OFFICE).expect("within the quota");
         }
-        let refused = usage.count(&key, Share::Reads, OFFICE).expect_err("too many");
+        let refused = usage.count(&key, Share::Reads, OFFICE).expect_err("the limit is exceeded");
         assert_eq!(refused.status().as_u16(), 429);
-        usage.count(&key, Share::Writes, OFFICE).expect("a share of its own");
+        usage.count(&key, Share::Writes, OFFICE).expect("writes have a separate quota");
         tokio::time::advance(REQUEST_COST).await;
-        usage.count(&key, Share::Reads, OFFICE).expect("a moment later");
+        usage.count(&key, Share::Reads, OFFICE).expect("allowed a moment later");
     }
 
     #[tokio::test(start_paused = true)]
@@ -238,15 +238,19 @@ mod tests {
         usage.accept(&good);
         for made_up in 0..40 {
             let key = PublicKey::of_program([made_up; 32]);
-            usage.count(&key, Share::Reads, OFFICE).expect("a few are looked at");
+            usage
+                .count(&key, Share::Reads, OFFICE)
+                .expect("a few unknown keys are allowed through");
             usage.refuse(&key, OFFICE);
         }
-        usage.count(&PublicKey::of_program([40; 32]), Share::Writes, OFFICE).expect_err("too many");
-        usage.count(&good, Share::Writes, OFFICE).expect("a key that the cluster knows");
+        usage
+            .count(&PublicKey::of_program([40; 32]), Share::Writes, OFFICE)
+            .expect_err("the limit is exceeded");
+        usage.count(&good, Share::Writes, OFFICE).expect("a known key is allowed");
         usage.refuse(&good, OFFICE);
         usage
             .count(&good, Share::Writes, OFFICE)
-            .expect_err("one that was revoked is like any other");
+            .expect_err("a revoked key is limited like an unknown one");
     }
 
     #[tokio::test(start_paused = true)]
@@ -261,11 +265,11 @@ mod tests {
             looked_at += 1;
         }
         assert_eq!(looked_at, 100);
-        usage.count(&good, Share::Writes, OFFICE).expect("a colleague who has signed in");
+        usage.count(&good, Share::Writes, OFFICE).expect("a signed-in colleague is allowed");
         let elsewhere = IpAddr::V4(Ipv4Addr::new(10, 0, 0, 6));
-        usage.count(&made_up(0), Share::Writes, elsewhere).expect("from another address");
+        usage.count(&made_up(0), Share::Writes, elsewhere).expect("another address is allowed");
         tokio::time::advance(REJECTION_COST).await;
-        usage.count(&made_up(0), Share::Writes, OFFICE).expect("a moment later");
+        usage.count(&made_up(0), Share::Writes, OFFICE).expect("allowed a moment later");
     }
 
     #[tokio::test(start_paused = true)]
@@ -273,14 +277,14 @@ mod tests {
         let usage = Usage::default();
         let sessions = (0..=255).map(|person| PublicKey::of_session([person; 32]));
         for session in sessions {
-            usage.count(&session, Share::Writes, OFFICE).expect("nobody is kept out");
+            usage.count(&session, Share::Writes, OFFICE).expect("no user is locked out");
             usage.accept(&session);
         }
         let one = PublicKey::of_session([0; 32]);
         assert!(usage.knows(&one));
         for _ in 0..200 {
-            usage.count(&one, Share::Reads, OFFICE).expect("within its share");
+            usage.count(&one, Share::Reads, OFFICE).expect("within the quota");
         }
-        usage.count(&one, Share::Reads, OFFICE).expect_err("a session has its limits, too");
+        usage.count(&one, Share::Reads, OFFICE).expect_err("a session is rate-limited too");
     }
 }

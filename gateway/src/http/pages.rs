@@ -165,7 +165,7 @@ mod tests {
             assert!(files.len() <= 6, "{page} has {files:?}");
             for path in files {
                 let (text, size) = file(path);
-                assert!(!text.contains("\nimport "), "{path} needs others");
+                assert!(!text.contains("\nimport "), "{path} imports other modules");
                 bytes += size;
             }
             // One second at 400 kbit/s.
@@ -254,7 +254,7 @@ mod tests {
         let (none, (rules, version)) = (answer("/", ""), answer("/", "https://crm.example"));
         assert!(!none.0.contains("frame-src") && none.0.starts_with("default-src 'none'"));
         assert!(rules.ends_with("; frame-src https://crm.example"), "{rules}");
-        assert_ne!(version, none.1, "browsers load the page again");
+        assert_ne!(version, none.1, "the version changes, so browsers reload the page");
         assert_eq!(answer("/wall", "https://crm.example"), answer("/wall", ""));
     }
 }

@@ -76,11 +76,11 @@ mod tests {
         let first = permits.take(&"a").expect("room");
         let _second = permits.take(&"a").expect("room");
         assert_eq!(permits.take(&"a").err(), Some(Full::PerHolder));
-        let third = permits.take(&"b").expect("room for others");
+        let third = permits.take(&"b").expect("other keys still get permits");
         assert_eq!(permits.take(&"c").err(), Some(Full::All));
         drop(first);
-        let _fourth = permits.take(&"a").expect("room again");
+        let _fourth = permits.take(&"a").expect("a permit is available again");
         drop(third);
-        assert_eq!(permits.taken().len(), 1, "whoever has none is forgotten");
+        assert_eq!(permits.taken().len(), 1, "keys without permits are removed");
     }
 }

@@ -80,13 +80,13 @@ mod tests {
         let mut slow = ReportBody::new(report.clone(), permit(&permits));
         assert_eq!(slow.size_hint().exact(), Some(report.len() as u64));
         assert!(slow.frame().await.is_some());
-        assert_eq!(permits.available_permits(), 0, "the rest takes memory");
+        assert_eq!(permits.available_permits(), 0, "the unsent remainder holds the permit");
         advance(limits::REPORT_DOWNLOAD_TIMEOUT).await;
-        assert!(slow.frame().await.is_none() && !slow.is_end_stream(), "it is cut off");
+        assert!(slow.frame().await.is_none() && !slow.is_end_stream(), "the body is truncated");
         drop(slow);
 
         let quick = ReportBody::new(report.clone(), permit(&permits));
-        assert_eq!(quick.collect().await.expect("all of it").to_bytes(), report);
+        assert_eq!(quick.collect().await.expect("the whole body is read").to_bytes(), report);
         let _small = ReportBody::new(report.slice(..SMALL_BODY_BYTES_MAX), permit(&permits));
         assert_eq!(permits.available_permits(), 1);
     }

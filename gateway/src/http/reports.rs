@@ -216,7 +216,10 @@ mod tests {
             (&json!(41), &json!(20))
         );
         assert_eq!(both["repeats"]["first_contact_resolution"], 0.75);
-        assert_eq!(both["earlier"]["repeats"]["repeats"], 0, "nobody came again then");
+        assert_eq!(
+            both["earlier"]["repeats"]["repeats"], 0,
+            "the earlier period has no repeat contacts"
+        );
         let neither = shown(&api::ReportRow::default(), false);
         assert_eq!((&neither["earlier"], &neither["repeats"]), (&Value::Null, &Value::Null));
     }

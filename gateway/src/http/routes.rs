@@ -393,7 +393,7 @@ mod tests {
             assert_eq!(found(&Method::GET, nowhere).unwrap_err().code(), "not-found", "{nowhere}");
         }
         assert!(found(&Method::GET, "/seat/me").is_ok());
-        assert!(find(&Method::GET, "/seat/me", false).is_err(), "there are no pages");
+        assert!(find(&Method::GET, "/seat/me", false).is_err(), "the web app is disabled");
         let wrong = found(&Method::PATCH, "/v1/contacts/a").unwrap_err();
         assert_eq!(wrong.code(), "method-not-allowed");
         assert_eq!(wrong.response().headers()["allow"], "PUT, GET, HEAD, DELETE");

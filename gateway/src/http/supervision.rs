@@ -194,7 +194,10 @@ mod tests {
             assert!(parse::<Move>(wrong.as_bytes()).is_err(), "{wrong}");
         }
         let ear = parse::<Ear>(br#"{"phone":"7001","site":"kyiv","reason":"training"}"#);
-        assert!(matches!(ear, Ok(Ear { how: How::Listen, .. })), "nobody hears them: {ear:?}");
+        assert!(
+            matches!(ear, Ok(Ear { how: How::Listen, .. })),
+            "the default mode is silent monitoring: {ear:?}"
+        );
         assert!(parse::<Ear>(br#"{"phone":"7001","site":"kyiv"}"#).is_err());
     }
 }

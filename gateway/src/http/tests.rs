@@ -60,7 +60,7 @@ impl Alone {
         let request = format!(
             "{request} HTTP/1.1\r\nHost: here\r\nConnection: close\r\nContent-Length: {length}\r\n{headers}\r\n{body}"
         );
-        let mut stream = TcpStream::connect(self.address).await.expect("it listens");
+        let mut stream = TcpStream::connect(self.address).await.expect("a listen address");
         // The gateway may respond before reading the whole request.
         let _ = stream.write_all(request.as_bytes()).await;
         let mut answer = Vec::new();
@@ -164,7 +164,10 @@ fn renewed_certificate_is_reloaded_once_both_files_exist() {
     assert!(Arc::ptr_eq(&first, &certificates.current()), "nothing has changed");
     let (certificate, key) = pair();
     write(&files.certificate, certificate);
-    assert!(Arc::ptr_eq(&first, &certificates.current()), "its key is still to come");
+    assert!(
+        Arc::ptr_eq(&first, &certificates.current()),
+        "the certificate's key is not written yet"
+    );
     write(&files.key, key);
     let second = certificates.current();
     assert!(!Arc::ptr_eq(&first, &second), "renewed");
@@ -174,7 +177,10 @@ fn renewed_certificate_is_reloaded_once_both_files_exist() {
     write(&files.certificate, certificate);
     write(&files.key, "not readable yet".to_owned());
     let written = fs::metadata(&files.key).and_then(|file| file.modified()).expect("a time");
-    assert!(Arc::ptr_eq(&second, &certificates.current()), "its key cannot be read yet");
+    assert!(
+        Arc::ptr_eq(&second, &certificates.current()),
+        "the certificate's key is not readable yet"
+    );
     // Longer than the file system's timestamp resolution.
     std::thread::sleep(Duration::from_millis(50));
     fs::write(&files.key, key).expect("writable");
@@ -185,7 +191,7 @@ fn renewed_certificate_is_reloaded_once_both_files_exist() {
 
 #[test]
 fn connections_are_counted_by_address_or_ipv6_prefix() {
-    let of = |address: &str| network(address.parse().expect("an address")).to_string();
+    let of = |address: &str| network(address.parse().expect("a valid address")).to_string();
     assert_eq!(of("192.0.2.7"), "192.0.2.7");
     assert_eq!(of("::ffff:192.0.2.7"), "192.0.2.7");
     assert_eq!(of("2001:db8:1:2:3:4:5:6"), "2001:db8:1:2::");

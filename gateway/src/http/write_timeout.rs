@@ -95,12 +95,12 @@ mod tests {
         let reads = tokio::spawn(async move {
             for _ in 0..3 {
                 sleep(Duration::from_secs(20)).await;
-                there.read_u8().await.expect("it is written");
+                there.read_u8().await.expect("the write succeeds");
             }
             there
         });
         let begun = Instant::now();
-        let error = stream.write_all(b"12345").await.expect_err("nobody reads the rest");
+        let error = stream.write_all(b"12345").await.expect_err("the peer does not read the rest");
         assert_eq!(error.kind(), ErrorKind::TimedOut);
         assert_eq!(begun.elapsed().as_secs(), 60 + 30);
         drop(reads);

@@ -88,14 +88,14 @@ mod tests {
             (":: fe80::1 ff02::1 2001:db8::1 2002:a00::1 64:ff9b::a00:1", AddressScope::Special),
         ] {
             for address in addresses.split(' ') {
-                assert_eq!(reach(address.parse().expect("an address")), expected, "{address}");
+                assert_eq!(reach(address.parse().expect("a valid address")), expected, "{address}");
             }
         }
     }
 
     #[test]
     fn private_addresses_and_plain_http_require_allowlisting() {
-        let address = |text: &str| text.parse::<IpAddr>().expect("an address");
+        let address = |text: &str| text.parse::<IpAddr>().expect("a valid address");
         let named = [address("10.3.0.7")];
         let may = |text: &str, is_https| check(address(text), &named, is_https).is_ok();
         assert!(may("10.3.0.7", true) && may("10.3.0.7", false) && may("::ffff:10.3.0.7", true));

@@ -82,7 +82,7 @@ impl Played {
 
     /// Returns the head and body of each request received.
     pub fn requests(&self) -> Vec<(String, String)> {
-        self.seen.requests.lock().expect("nobody panics").clone()
+        self.seen.requests.lock().expect("no thread panicked").clone()
     }
 }
 
@@ -104,7 +104,7 @@ async fn converse(
         let mut body = vec![0; length?.parse().ok()?];
         stream.read_exact(&mut body).await.ok()?;
         let body = String::from_utf8(body).ok()?;
-        seen.requests.lock().expect("nobody panics").push((head, body));
+        seen.requests.lock().expect("no thread panicked").push((head, body));
         let (status, body) = match does {
             Does::Answer(status, body) => (*status, body.as_str()),
             Does::AnswerAndClose => (200, ""),
@@ -174,20 +174,22 @@ async fn private_address_requires_allowlisting() {
     let (crm, outbound) = (Played::start(Does::Answer(200, String::new())).await, Outbound::new());
     let by_name = crm.url().replace("127.0.0.1", "localhost");
     for url in [&crm.url(), &by_name] {
-        let refused = post(&outbound, url, &[]).await.expect_err("it was not named");
+        let refused =
+            post(&outbound, url, &[]).await.expect_err("the destination is not on the allowlist");
         assert!(matches!(refused, NoAnswer::Private { .. }), "{refused}");
     }
     assert_eq!(crm.lines(), 0);
-    post(&outbound, &by_name, &HERE).await.expect("it was named");
+    post(&outbound, &by_name, &HERE).await.expect("the destination is on the allowlist");
     // A pooled connection does not bypass the allowlist.
-    post(&outbound, &by_name, &[]).await.expect_err("it was not named");
+    post(&outbound, &by_name, &[]).await.expect_err("the destination is not on the allowlist");
 }
 
 #[tokio::test]
 async fn response_size_is_limited() {
     let (crm, outbound) =
         (Played::start(Does::Answer(200, "x".repeat(101))).await, Outbound::new());
-    let refused = post(&outbound, &crm.url(), &HERE).await.expect_err("it is too long");
+    let refused =
+        post(&outbound, &crm.url(), &HERE).await.expect_err("the length limit is exceeded");
     assert!(matches!(refused, NoAnswer::TooLong { max: 100 }), "{refused}");
 }
 
@@ -205,7 +207,7 @@ async fn ignored_body_has_no_size_limit() {
 async fn request_times_out_at_deadline() {
     let (crm, outbound) = (Played::start(Does::Nothing).await, Outbound::new());
     let begun = Instant::now();
-    let late = post(&outbound, &crm.url(), &HERE).await.expect_err("it says nothing");
+    let late = post(&outbound, &crm.url(), &HERE).await.expect_err("the peer does not respond");
     assert!(matches!(late, NoAnswer::TimedOut), "{late}");
     assert_eq!(begun.elapsed().as_secs(), PATIENCE.as_secs());
 }
@@ -219,7 +221,7 @@ async fn server_certificate_must_be_trusted() {
     // Many CRMs support only TLS 1.2.
     let config = ServerConfig::builder_with_provider(Arc::new(default_provider()))
         .with_protocol_versions(&[&TLS12])
-        .expect("it is known")
+        .expect("the value is supported")
         .with_no_client_auth()
         .with_single_cert(vec![certificate.clone()], secret)
         .expect("a certificate");
@@ -228,7 +230,7 @@ async fn server_certificate_must_be_trusted() {
     let url = format!("https://localhost:{}/", crm.address.port());
     let mut authorities = RootCertStore::empty();
     let stranger = Outbound::trusting(authorities.clone());
-    let refused = post(&stranger, &url, &HERE).await.expect_err("nobody vouches for it");
+    let refused = post(&stranger, &url, &HERE).await.expect_err("the certificate is not trusted");
     assert!(matches!(refused, NoAnswer::Unreachable { .. }), "{refused}");
     authorities.add(certificate).expect("a certificate");
     post(&Outbound::trusting(authorities), &url, &HERE).await.expect("an answer");
@@ -244,7 +246,7 @@ async fn late_connection_is_pooled_for_next_request() {
     drop(opens);
     let begun = Instant::now();
     while outbound.kept().is_empty() {
-        assert!(begun.elapsed() < PATIENCE, "it is never open");
+        assert!(begun.elapsed() < PATIENCE, "the connection never opened");
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
     post(&outbound, &crm.url(), &HERE).await.expect("an answer");

@@ -101,7 +101,7 @@ fn disposition_is_chosen_by_queue() {
     let said = vec![disposition("helped", &["support"]), disposition("sold", &["sales"])];
     wish(&mut session, Wish::Done(said), "201", "done");
     assert_eq!(session.desk.pending(), 2);
-    assert_eq!(answers(&mut heard), [], "the cluster has not said so");
+    assert_eq!(answers(&mut heard), [], "the cluster has not confirmed yet");
     session.answered(2, true);
     assert_eq!(answers(&mut heard), [("done".into(), true)]);
 }
@@ -110,7 +110,7 @@ fn disposition_is_chosen_by_queue() {
 fn keypad_request_reports_cluster_result() {
     let (mut session, mut heard) = session();
     wish(&mut session, Wish::Ready, "201", "in");
-    assert_eq!(session.desk.pending(), 1, "whose phone does not ring is not ready");
+    assert_eq!(session.desk.pending(), 1, "an agent whose phone does not ring is set to not ready");
     let rings = phone(&session, 1, done());
     assert!(session.handle_news(opened()) && session.handle_news(rings));
     assert_eq!((session.desk.pending(), answers(&mut heard)), (2, vec![]));
@@ -161,7 +161,7 @@ fn login_on_another_phone_moves_session() {
 fn phone_is_registered_again_after_logout() {
     let (mut session, _heard) = session();
     session.handle_news(opened());
-    assert_eq!(session.desk.pending(), 1, "it is asked already");
+    assert_eq!(session.desk.pending(), 1, "the request is already pending");
     let rings = phone(&session, 1, done());
     session.handle_news(rings);
     session.handle_news(opened());

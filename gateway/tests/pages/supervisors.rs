@@ -23,19 +23,19 @@ const TEAMS: [&str; 2] = ["evening", "night"];
 const AGENTS: [&str; 2] = ["anna", "borys"];
 
 fn queue(id: &str) -> QueueId {
-    QueueId::new(id).expect("a proper id")
+    QueueId::new(id).expect("a valid ID")
 }
 
 fn site(id: &str) -> SiteId {
-    SiteId::new(id).expect("a proper id")
+    SiteId::new(id).expect("a valid ID")
 }
 
 fn team(id: &str) -> TeamId {
-    TeamId::new(id).expect("a proper id")
+    TeamId::new(id).expect("a valid ID")
 }
 
 fn agent(id: &str) -> AgentId {
-    AgentId::new(id).expect("a proper id")
+    AgentId::new(id).expect("a valid ID")
 }
 
 fn served(id: &str) -> Vec<Assignment> {
@@ -81,7 +81,7 @@ fn centre() -> Centre {
     centre.begin(1, LogTime(MORNING));
     for command in commands {
         let done = centre.execute(Submission::new(principal("olena"), command), &mut events);
-        done.expect("a good command");
+        done.expect("a valid command");
     }
     centre.end(&mut events);
     centre
@@ -154,7 +154,7 @@ fn moves(centre: &mut Centre, id: &str, duration: Option<Millis>) -> Vec<String>
                 expected: Some(Revision(0)),
             };
             let to = Submission::new(principal("vera"), to.into());
-            let refused = centre.execute(to, &mut Vec::new()).expect_err("it is not done");
+            let refused = centre.execute(to, &mut Vec::new()).expect_err("the command is rejected");
             match refused.code() {
                 "out-of-scope" => {}
                 "stale-revision" => moves.push(format!("{} in {home}", queues.join(","))),
@@ -173,11 +173,11 @@ fn ask_pages(questions: &Value) -> Vec<Value> {
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .spawn()
-        .expect("it is there");
+        .expect("the entry exists");
     let mut input = script.stdin.take().expect("a pipe");
-    input.write_all(questions.to_string().as_bytes()).expect("the script reads it");
+    input.write_all(questions.to_string().as_bytes()).expect("the script reads its input");
     drop(input);
-    let said = script.wait_with_output().expect("it ends").stdout;
+    let said = script.wait_with_output().expect("the stream ends").stdout;
     serde_json::from_slice(&said).expect("a list")
 }
 
@@ -197,18 +197,19 @@ fn web_app_and_nodes_agree_on_supervisor_scope() {
                     queues: queues.iter().copied().map(queue).collect(),
                     sites: sites.iter().copied().map(site).collect(),
                 };
-                let scope = scope.normalise().expect("a proper limit");
+                let scope = scope.normalise().expect("a valid scope");
                 let limit = ConfigCommand::PutScope {
                     principal: principal("vera"),
                     scope: scope.clone(),
                     expected: None,
                 };
                 let limit = Submission::new(principal("olena"), limit.into());
-                centre.execute(limit, &mut Vec::new()).expect("a good command");
+                centre.execute(limit, &mut Vec::new()).expect("a valid command");
                 let moves = AGENTS.map(|id| {
                     [Some(Millis::hours(1)), None].map(|duration| moves(&mut centre, id, duration))
                 });
-                let agents = AGENTS.map(|id| centre.agent(&agent(id)).expect("on the roster"));
+                let agents =
+                    AGENTS.map(|id| centre.agent(&agent(id)).expect("the agent is on the roster"));
                 let mut may = allowed(&scope, &agents);
                 may["moves"] = json!(moves);
                 expected.push(may);
@@ -217,7 +218,8 @@ fn web_app_and_nodes_agree_on_supervisor_scope() {
             }
         }
     }
-    let agents = AGENTS.map(|id| shown(centre.agent(&agent(id)).expect("on the roster")));
+    let agents =
+        AGENTS.map(|id| shown(centre.agent(&agent(id)).expect("the agent is on the roster")));
     let answers =
         ask_pages(&json!({ "parts": parts, "agents": agents, "queues": QUEUES, "sites": SITES }));
     assert_eq!(answers.len(), expected.len());

@@ -155,7 +155,7 @@ pub struct Browser {
 
 impl Browser {
     pub fn new(gateway: &Arc<Gateway>, number: usize, known_by: String) -> Self {
-        let office = u8::try_from(number / OFFICE).expect("few offices");
+        let office = u8::try_from(number / OFFICE).expect("the office number fits in a byte");
         let from = Ipv4Addr::new(127, 0, 1, 1 + office);
         Self { gateway: gateway.clone(), from, known_by, line: None }
     }

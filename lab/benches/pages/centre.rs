@@ -170,7 +170,7 @@ impl Centre {
     /// Returns an operator client. Must be called within a runtime.
     pub fn operator(&self) -> Client {
         let operator = self.cluster.operator().expect("an identity");
-        Client::new(&operator, &[], CALL).expect("it names nodes")
+        Client::new(&operator, &[], CALL).expect("the identity lists nodes")
     }
 
     /// Creates an API key for the integration that enqueues contacts.

@@ -64,7 +64,8 @@ fn main() {
     let (a_second, seconds) = (number(25, A_SECOND_MAX), number(60, SECONDS_MAX));
     let limit = getrlimit(Resource::Nofile);
     // The gateway inherits this limit.
-    setrlimit(Resource::Nofile, Rlimit { current: limit.maximum, ..limit }).expect("its own limit");
+    setrlimit(Resource::Nofile, Rlimit { current: limit.maximum, ..limit })
+        .expect("the process can raise its own limit");
     let centre = Centre::found(Path::new(&program), people);
     let runtime = tokio::runtime::Runtime::new().expect("threads");
     let run = runtime.block_on(async {
@@ -72,7 +73,7 @@ fn main() {
         timeout(PATIENCE + Duration::from_secs(seconds), run).await
     });
     if let Err(error) = run.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into())) {
-        panic!("{error}; the gateway has said:\n{}", centre.log());
+        panic!("{error}; gateway log:\n{}", centre.log());
     }
 }
 
@@ -158,7 +159,7 @@ async fn prepare(
         let mut person = Person::new(gateway, number);
         let invitation = person.invite(&operator).await?;
         preparing.spawn(async move {
-            let _place = places.acquire_owned().await.expect("never closed");
+            let _place = places.acquire_owned().await.expect("the semaphore is never closed");
             person.choose_password(&invitation).await?;
             person.open().await?;
             Ok(person)

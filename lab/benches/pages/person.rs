@@ -51,7 +51,7 @@ impl Person {
         let invited = operator.administer(&invite, Some("benchmark")).await;
         invited.map_err(|error| io::Error::other(error.to_string()))?;
         let link = invitation.link("");
-        let (_, secret) = link.split_once("#welcome=").expect("a link has it");
+        let (_, secret) = link.split_once("#welcome=").expect("the link contains the secret");
         Ok(secret.to_owned())
     }
 
@@ -190,14 +190,14 @@ struct Seen {
 impl Floor {
     /// Records that a contact is about to be sent.
     pub fn expect(&self, contact: &str) {
-        let mut seen = self.0.lock().expect("nobody panics with it");
+        let mut seen = self.0.lock().expect("the lock is not poisoned");
         seen.sent.insert(contact.to_owned(), Instant::now());
     }
 
     fn see(&self, state: &Value) {
         let contacts = state["contacts"].as_array().into_iter().flatten();
         for contact in contacts.filter_map(|contact| contact["contact"].as_str()) {
-            let mut seen = self.0.lock().expect("nobody panics with it");
+            let mut seen = self.0.lock().expect("the lock is not poisoned");
             if let Some(sent) = seen.sent.remove(contact) {
                 seen.shown.push(sent.elapsed());
             }
@@ -206,7 +206,7 @@ impl Floor {
 
     /// Returns the sorted delivery latencies and the number of undelivered contacts.
     pub fn shown(&self) -> (Vec<Duration>, usize) {
-        let seen = self.0.lock().expect("nobody panics with it");
+        let seen = self.0.lock().expect("the lock is not poisoned");
         let mut shown = seen.shown.clone();
         shown.sort();
         (shown, seen.sent.len())

@@ -7,8 +7,11 @@ const TICKS_PER_SECOND: f64 = 100.0;
 
 /// Returns a process's resident memory in MiB.
 pub fn resident(pid: u32) -> f64 {
-    let status = fs::read_to_string(format!("/proc/{pid}/status")).expect("it runs");
-    let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:")).expect("it has memory");
+    let status = fs::read_to_string(format!("/proc/{pid}/status")).expect("the process is running");
+    let line = status
+        .lines()
+        .find_map(|line| line.strip_prefix("VmRSS:"))
+        .expect("the status includes VmRSS");
     let kib: f64 = line.trim().trim_end_matches(" kB").parse().expect("a number");
     kib / 1_024.0
 }
@@ -17,7 +20,7 @@ pub fn resident(pid: u32) -> f64 {
 pub fn processor(pids: impl IntoIterator<Item = u32>) -> f64 {
     let ticks = pids.into_iter().map(|pid| {
         // Format: pid (name) state …; fields 12 and 13 after the name are user and system time.
-        let stat = fs::read_to_string(format!("/proc/{pid}/stat")).expect("it runs");
+        let stat = fs::read_to_string(format!("/proc/{pid}/stat")).expect("the process is running");
         let (_, rest) = stat.rsplit_once(") ").expect("a name");
         rest.split(' ')
             .skip(11)

@@ -162,7 +162,7 @@ mod tests {
 
     #[test]
     fn defaults_to_routed_contacts_over_streams() {
-        let args = parsed(&[]).expect("nothing is required");
+        let args = parsed(&[]).expect("no argument is required");
         assert_eq!((args.mode, args.path, args.nodes), (Mode::Routed, Path::Stream, 3));
         assert_eq!((args.in_flight, args.agents, args.waiting), (64, 1_000, 0));
         assert_eq!((args.contacts, args.duration, args.output), (None, None, Output::Json));

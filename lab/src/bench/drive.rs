@@ -222,6 +222,6 @@ mod tests {
                 "{apart:?}"
             );
         }
-        assert!(run.elapsed >= Duration::from_millis(49), "none begins before its time");
+        assert!(run.elapsed >= Duration::from_millis(49), "no operation starts ahead of schedule");
     }
 }

@@ -78,7 +78,7 @@ mod tests {
 
     #[test]
     fn disk_sync_is_measured_in_given_directory() {
-        let times = sync_times(&std::env::temp_dir()).expect("a folder for temporary files");
+        let times = sync_times(&std::env::temp_dir()).expect("a temporary directory");
         assert!(times.is_some_and(|times| times.max >= times.p50));
     }
 }

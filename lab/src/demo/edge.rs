@@ -569,7 +569,7 @@ mod tests {
     }
 
     fn arrive(edge: &mut Edge<Arrivals>) {
-        let customer = edge.arrivals.next().expect("somebody comes");
+        let customer = edge.arrivals.next().expect("a customer arrives");
         edge.arrive(customer);
     }
 
@@ -597,7 +597,7 @@ mod tests {
             guest.is_in = true;
             guest.called_back = at == 0;
         }
-        let called_back = edge.guests.keys().next().cloned().expect("somebody came");
+        let called_back = edge.guests.keys().next().cloned().expect("a customer arrived");
         let is_held = |edge: &Edge<Arrivals>| edge.ingress.held() == edge.guests.len();
 
         for island in [None, Some(Vec::new())] {

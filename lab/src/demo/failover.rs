@@ -263,7 +263,7 @@ mod tests {
         failovers.offered("lviv", "kyiv", 103);
         failovers.offered("kyiv", "lviv", 104);
         failovers.offered("dnipro", "kyiv", 105);
-        assert_eq!(failovers.measured()[0].routed_again, None, "nobody leads yet");
+        assert_eq!(failovers.measured()[0].routed_again, None, "there is no leader yet");
         failovers.term_began(102);
         failovers.restored("lviv");
         let measured = Measured {

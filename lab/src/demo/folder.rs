@@ -88,13 +88,13 @@ mod tests {
 
     #[test]
     fn non_empty_directory_is_rejected() {
-        let own = Folder::prepare(None).expect("a temporary folder");
-        let empty = Folder::prepare(Some(own.path())).expect("it is empty");
+        let own = Folder::prepare(None).expect("a temporary directory");
+        let empty = Folder::prepare(Some(own.path())).expect("the directory is empty");
         assert_eq!(empty.path(), own.path());
         fs::write(own.path().join("something"), "").expect("writable");
         let refused = Folder::prepare(Some(own.path())).err().expect("refused");
         assert_eq!(refused.code, ErrorCode::LocalCluster);
-        let other = Folder::prepare(None).expect("another temporary folder");
+        let other = Folder::prepare(None).expect("another temporary directory");
         assert_ne!(own.path(), other.path());
         for folder in [own, other] {
             fs::remove_dir_all(folder.path()).expect("mine");

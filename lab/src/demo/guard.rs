@@ -81,7 +81,7 @@ mod tests {
         let log = folder.path().join("log");
         let script = "trap 'echo asked; exit' TERM; echo began; while :; do sleep 0.05; done";
         let program = GuardedChild::start(Path::new("sh"), ["-c", script], &log).expect("a shell");
-        let said = || fs::read_to_string(&log).expect("its log");
+        let said = || fs::read_to_string(&log).expect("the log is readable");
         until(|| said() == "began\n");
         drop(program);
         assert_eq!(said(), "began\nasked\n");

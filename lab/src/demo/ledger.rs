@@ -296,7 +296,11 @@ mod tests {
         let ledger = with(&["a", "b"]);
         ledger.had("a", 1, 10);
         ledger.had("a", 2, 12);
-        assert_eq!(ledger.counts().double_offered, 0, "nobody said that the first is still had");
+        assert_eq!(
+            ledger.counts().double_offered,
+            0,
+            "the first offer was not reported as still held"
+        );
         ledger.had("a", 1, 13);
         assert_eq!(ledger.counts().double_offered, 1);
         ledger.had("b", 3, 20);
@@ -304,7 +308,7 @@ mod tests {
         ledger.had("b", 4, 22);
         assert_eq!(ledger.twice(), ["a", "b"]);
         ledger.had("a", 1, 14);
-        assert_eq!(ledger.counts().double_offered, 2, "each counts once");
+        assert_eq!(ledger.counts().double_offered, 2, "each double offer counts once");
     }
 
     #[tokio::test]

@@ -214,7 +214,7 @@ mod tests {
         let all = centre(AGENTS_MAX, now).and_then(|file| file.to_commands(now)).expect("a centre");
         for city in CITIES {
             let alone = island_mode_commands(city, true).expect("commands");
-            assert_eq!(alone.len(), 2, "the city and its front end");
+            assert_eq!(alone.len(), 2, "the site and its ingress");
             assert!(alone.iter().all(|command| !all.contains(command)), "{alone:?}");
             let as_before = island_mode_commands(city, false).expect("commands");
             assert!(as_before.iter().all(|command| all.contains(command)), "{as_before:?}");

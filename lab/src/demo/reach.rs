@@ -130,7 +130,7 @@ mod tests {
             assert_eq!(kyiv.is_with("lviv"), !is_cut_off);
             assert!(kyiv.is_with("dnipro"));
             let is_calm = timeout(Duration::from_secs(1), kyiv.changed()).await.is_err();
-            assert!(is_calm, "nothing changes for the others");
+            assert!(is_calm, "the other sites are unaffected");
         }
     }
 }

@@ -215,6 +215,6 @@ mod tests {
     fn shares_sum_to_one() {
         assert!((SHARES.iter().sum::<f64>() - 1.0).abs() < 1e-9);
         assert!((KINDS.iter().map(|kind| kind.share).sum::<f64>() - 1.0).abs() < 1e-9);
-        assert_eq!(Arrivals::new(7, 3).next(), None, "there are three cities");
+        assert_eq!(Arrivals::new(7, 3).next(), None, "there are only three sites");
     }
 }

@@ -136,8 +136,8 @@ mod tests {
         seen.note(2, 10, "a");
         assert_eq!(seen.judge(&[1, 2]), Some((10, Some("a".into()))));
         seen.note(1, 11, "c");
-        assert_eq!(seen.judge(&[1, 2]), Some((11, None)), "they differ");
-        assert_eq!(seen.judge(&[2]), Some((11, Some("b".into()))), "the other one does not run");
+        assert_eq!(seen.judge(&[1, 2]), Some((11, None)), "the values differ");
+        assert_eq!(seen.judge(&[2]), Some((11, Some("b".into()))), "the other node is not running");
         assert_eq!(seen.judge(&[]), None);
     }
 }

@@ -51,7 +51,7 @@ mod tests {
             let other = TcpSocket::new_v4().expect("a socket");
             assert_eq!(other.bind(port.address).is_err(), cfg!(target_os = "linux"));
             drop(other);
-            drop(TcpListener::bind(port.address).expect("it is the program's"));
+            drop(TcpListener::bind(port.address).expect("the port is available to the binary"));
         }
     }
 }

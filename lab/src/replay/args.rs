@@ -124,7 +124,7 @@ mod tests {
 
     #[test]
     fn defaults_to_three_sites_and_maximum_speed() {
-        let args = replay(&["calls.tsv"]).expect("a file is enough");
+        let args = replay(&["calls.tsv"]).expect("a file is the only required argument");
         let cities: Vec<_> = args.cities.iter().map(SiteId::as_str).collect();
         assert_eq!(cities, ["kyiv", "lviv", "dnipro"]);
         assert_eq!((args.speed, args.output, args.local), (Speed::Max, Output::Table, false));

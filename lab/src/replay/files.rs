@@ -171,8 +171,8 @@ mod tests {
 
     fn gzip(text: &str) -> Vec<u8> {
         let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());
-        encoder.write_all(text.as_bytes()).expect("written to memory");
-        encoder.finish().expect("written to memory")
+        encoder.write_all(text.as_bytes()).expect("an in-memory write succeeds");
+        encoder.finish().expect("an in-memory write succeeds")
     }
 
     /// Writes these files to a temporary directory and reads them as one log.
@@ -204,7 +204,8 @@ mod tests {
         let whole = read(&[CALL_LOG.as_bytes()]).expect("a call log");
         assert_eq!(read(&[&gzip(CALL_LOG)]).expect("a call log"), whole);
         for other in [LOG, CALL_LOG] {
-            let failure = read(&[CALL_LOG.as_bytes(), other.as_bytes()]).expect_err("two logs");
+            let failure = read(&[CALL_LOG.as_bytes(), other.as_bytes()])
+                .expect_err("two different logs are rejected");
             assert_eq!(failure.code, ErrorCode::NotACallLog);
             assert!(failure.why.contains("this is not one"), "{}", failure.why);
         }
@@ -213,14 +214,18 @@ mod tests {
     #[test]
     fn unreadable_files_are_described() {
         let whole = gzip(LOG);
-        let failure = read(&[&whole[..whole.len() / 2]]).expect_err("cut off");
+        let failure = read(&[&whole[..whole.len() / 2]]).expect_err("truncated input is rejected");
         assert_eq!(failure.code, ErrorCode::FileUnreadable);
         assert!(failure.why.contains("corrupt or truncated"), "{}", failure.why);
-        let failure = read(&[b"BZh91AY&SY"]).expect_err("another compression");
+        let failure = read(&[b"BZh91AY&SY"]).expect_err("unsupported compression is rejected");
         assert_eq!(failure.why, "it is compressed with bzip2, not a text table");
-        let failure = read(&[b"1797752060|NONE|NONE|NONE|QUEUESTART|\n"]).expect_err("no calls");
+        let failure = read(&[b"1797752060|NONE|NONE|NONE|QUEUESTART|\n"])
+            .expect_err("a log without calls is rejected");
         assert_eq!(failure.code, ErrorCode::NoCalls);
         let paths = vec![PathBuf::from("queue_log"); FILES_MAX + 1];
-        assert_eq!(read_log(&paths, None).expect_err("too many").code, ErrorCode::NotACallLog);
+        assert_eq!(
+            read_log(&paths, None).expect_err("the limit is exceeded").code,
+            ErrorCode::NotACallLog
+        );
     }
 }

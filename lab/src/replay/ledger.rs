@@ -131,7 +131,7 @@ mod tests {
     use acd::time::AttendedTime;
 
     fn id(name: &str) -> ContactId {
-        ContactId::new(name).expect("an id")
+        ContactId::new(name).expect("a valid ID")
     }
 
     fn agent(name: &str) -> AgentId {
@@ -180,9 +180,9 @@ mod tests {
         ledger.enter(&offered("a", "boris"));
         assert_eq!(ledger.double_offered(), 0);
         ledger.enter(&offered("a", "anna"));
-        assert_eq!(ledger.double_offered(), 1, "one caller before two agents");
+        assert_eq!(ledger.double_offered(), 1, "one caller was offered to two agents");
         ledger.enter(&offered("b", "boris"));
-        assert_eq!(ledger.double_offered(), 2, "two callers before one agent");
+        assert_eq!(ledger.double_offered(), 2, "two callers were offered to one agent");
     }
 
     #[test]
@@ -194,6 +194,6 @@ mod tests {
         let queue = QueueId::new("ps").expect("a slug");
         ledger.enter(&happened("waits", ContactEvent::Queued { queue }));
         ledger.enter(&offered("with-an-agent", "anna"));
-        assert_eq!((ledger.waiting(), ledger.lost()), (1, 2), "nobody is at a desk any more");
+        assert_eq!((ledger.waiting(), ledger.lost()), (1, 2), "no agent is logged in any longer");
     }
 }

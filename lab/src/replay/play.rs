@@ -163,7 +163,7 @@ mod tests {
 
     #[test]
     fn too_late_codes_match_rejection_codes() {
-        let contact = || ContactId::new("call-1").expect("an id");
+        let contact = || ContactId::new("call-1").expect("a valid ID");
         for late in [
             Rejection::StaleToken { contact: contact(), now: ContactNow::Closed },
             Rejection::WrongState { contact: contact(), state: "closed" },

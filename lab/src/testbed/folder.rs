@@ -56,7 +56,7 @@ mod tests {
     fn temporary_directory_is_removed_or_keeps_only_logs() {
         let folder = Folder::choose("test", None);
         assert!(!folder.is_taken().expect("readable"));
-        fs::create_dir_all(folder.path().join("cluster/node-1")).expect("a temporary folder");
+        fs::create_dir_all(folder.path().join("cluster/node-1")).expect("a temporary directory");
         fs::write(folder.path().join("node-1.log"), "words").expect("a file");
         assert!(folder.is_taken().expect("readable"));
         folder.keep_only_logs().expect("mine");
@@ -69,7 +69,7 @@ mod tests {
     #[test]
     fn user_chosen_directory_is_kept() {
         let path = Folder::choose("asked", None).path().to_owned();
-        fs::create_dir_all(path.join("cluster")).expect("a temporary folder");
+        fs::create_dir_all(path.join("cluster")).expect("a temporary directory");
         let folder = Folder::choose("asked", Some(&path));
         folder.keep_only_logs().expect("mine");
         folder.remove().expect("mine");

@@ -391,7 +391,7 @@ mod tests {
 
     fn run_in() -> Folder {
         let folder = Folder::choose("settled", None);
-        fs::create_dir_all(folder.path().join("cluster/node-1")).expect("a temporary folder");
+        fs::create_dir_all(folder.path().join("cluster/node-1")).expect("a temporary directory");
         fs::write(folder.path().join("node-1.log"), "words").expect("a file");
         folder
     }

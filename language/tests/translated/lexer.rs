@@ -54,12 +54,13 @@ pub fn tokens(source: &str) -> Vec<Token> {
 fn literal(mut rest: &str) -> (String, &str) {
     let mut text = String::new();
     loop {
-        let end = rest.find(['"', '\\']).expect("a literal ends");
+        let end = rest.find(['"', '\\']).expect("the literal is terminated");
         text.push_str(&rest[..end]);
         if rest[end..].starts_with('"') {
             return (text, &rest[end + 1..]);
         }
-        let escaped = rest[end + 1..].chars().next().expect("a character behind \\");
+        let escaped =
+            rest[end + 1..].chars().next().expect("a character follows \\ in the literal");
         rest = &rest[end + 1 + escaped.len_utf8()..];
         match escaped {
             '\n' => rest = rest.trim_start(),

@@ -62,7 +62,7 @@ fn every_web_app_text_is_translated() {
             assert_eq!(names(translated, "$"), variables, "{language}: {id}");
         }
         let unused: Vec<_> = messages.keys().filter(|id| !texts.contains_key(*id)).collect();
-        assert!(unused.is_empty(), "{language} has texts that no page has: {unused:#?}");
+        assert!(unused.is_empty(), "{language} has texts that no page uses: {unused:#?}");
     }
 }
 

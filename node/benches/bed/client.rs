@@ -57,7 +57,7 @@ pub fn channel(bed: &Bed, node: u64, principal: &str) -> Channel<Tokio> {
         connector: Arc::new(TcpConnector),
         address: member.address.clone(),
         server_name: node_name(bed.founded.founding.cluster, NodeId(node)),
-        tls: tls.expect("a good identity").into(),
+        tls: tls.expect("a valid identity").into(),
         headers: Vec::new(),
         connect_timeout: Duration::from_secs(5),
         keep_alive: Duration::from_secs(5),
@@ -78,7 +78,7 @@ impl Client {
         let queue = stream::unfold(queue, |mut queue: mpsc::Receiver<_>| async move {
             Some((queue.recv().await?, queue))
         });
-        let responses = client.submit(queue).await.expect("the node takes commands");
+        let responses = client.submit(queue).await.expect("the node accepts commands");
         Self { requests, responses: responses.into_inner() }
     }
 

@@ -64,15 +64,15 @@ pub enum Half {
 
 fn queue_id(half: Half, number: usize) -> QueueId {
     let half = if half == Half::Busy { "busy" } else { "free" };
-    QueueId::new(&format!("{half}{}", number % QUEUES)).expect("a proper id")
+    QueueId::new(&format!("{half}{}", number % QUEUES)).expect("a valid ID")
 }
 
 fn skill(kind: &str, number: usize) -> SkillId {
-    SkillId::new(&format!("{kind}{number}")).expect("a proper id")
+    SkillId::new(&format!("{kind}{number}")).expect("a valid ID")
 }
 
 fn agent_id(number: usize) -> AgentId {
-    AgentId::new(&format!("agent{number}")).expect("a proper id")
+    AgentId::new(&format!("agent{number}")).expect("a valid ID")
 }
 
 /// Builds the client's commands.
@@ -103,10 +103,10 @@ impl Maker {
         let level = SkillLevel::new(2 + 2 * (n / QUEUES / LANGUAGES % 5) as u32);
         let requirement = Requirement {
             skill: skill("language", n / QUEUES % LANGUAGES),
-            level: level.expect("a proper level"),
+            level: level.expect("a valid level"),
         };
         let contact = format!("0193b2f0-1c3e-7a44-9c1d-{n:012}");
-        let contact = ContactId::new(&contact).expect("a proper id");
+        let contact = ContactId::new(&contact).expect("a valid ID");
         let enqueue = Enqueue {
             requirements: Requirements::from([requirement]),
             attributes: self.attributes.clone(),
@@ -142,7 +142,7 @@ pub fn submitted(
 pub fn carried_out(answer: Answer) -> Reply {
     match answer {
         Answer::Committed { reply, .. } => reply,
-        other => panic!("a command was not carried out: {other:?}"),
+        other => panic!("a command was not committed: {other:?}"),
     }
 }
 
@@ -165,7 +165,7 @@ pub async fn run(at: &Running, commands: impl IntoIterator<Item = Submission>) -
             }
             let mut all = BTreeMap::new();
             while all.len() < open.len() {
-                all.extend([answers.recv().await.expect("the node answers")]);
+                all.extend([answers.recv().await.expect("the node responds")]);
             }
             let mut is_to_repeat = false;
             for (tag, answer) in all {
@@ -180,7 +180,7 @@ pub async fn run(at: &Running, commands: impl IntoIterator<Item = Submission>) -
                     {
                         is_to_repeat = true;
                     }
-                    other => panic!("a command was not carried out: {other:?}"),
+                    other => panic!("a command was not committed: {other:?}"),
                 }
             }
             if is_to_repeat {
@@ -189,7 +189,7 @@ pub async fn run(at: &Running, commands: impl IntoIterator<Item = Submission>) -
         }
         replies.extend(done.into_values());
     }
-    at.node.state().wait_applied(last).await.expect("the node runs");
+    at.node.state().wait_applied(last).await.expect("the node is running");
     replies
 }
 
@@ -291,7 +291,7 @@ fn configuration() -> impl Iterator<Item = Submission> {
     commands.push(ConfigCommand::PutPrincipal {
         principal: principal(CLIENT),
         roles: Roles::of(&[Role::Ingress, Role::Gateway]),
-        site: Some(SiteId::new(SITES[0]).expect("a proper site")),
+        site: Some(SiteId::new(SITES[0]).expect("a valid site ID")),
         expected: None,
     });
     for (kind, count) in [("language", LANGUAGES), ("p", 100), ("r", 100)] {
@@ -319,17 +319,17 @@ fn configuration() -> impl Iterator<Item = Submission> {
 fn on_roster(number: usize, nodes: usize) -> Submission {
     let half = if number.is_multiple_of(2) { Half::Busy } else { Half::Free };
     let class = number / 2 % CLASSES;
-    let level = |n: usize| SkillLevel::new(n as u32).expect("a proper level");
+    let level = |n: usize| SkillLevel::new(n as u32).expect("a valid level");
     let mut skills: Vec<_> = (0..LANGUAGES)
         .map(|l| (skill("language", l), level(1 + (class * 7 + l * 3) % 10)))
         .collect();
     skills.push((skill("p", class % 100), level(1)));
     skills.push((skill("r", class / 100), level(1)));
-    let grade = |q: usize| Grade::new(1 + ((class + q) % 3) as u32).expect("a proper grade");
+    let grade = |q: usize| Grade::new(1 + ((class + q) % 3) as u32).expect("a valid grade");
     let id = agent_id(number);
     let config = AgentConfig {
         name: label(id.as_str()),
-        home_site: SiteId::new(SITES[class % nodes]).expect("a proper site"),
+        home_site: SiteId::new(SITES[class % nodes]).expect("a valid site ID"),
         skills,
         queues: (0..QUEUES)
             .map(|q| Assignment { queue: queue_id(half, q), grade: grade(q) })

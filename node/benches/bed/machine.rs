@@ -16,13 +16,13 @@ pub fn sync_times(folder: &Path) -> Vec<Duration> {
     let mut file = File::create(&path).expect("a file");
     let mut times = Vec::new();
     for _ in 0..500 {
-        file.write_all(&[7; 4096]).expect("room on the disk");
+        file.write_all(&[7; 4096]).expect("the disk has free space");
         let begin = Instant::now();
         file.sync_data().expect("a sync");
         times.push(begin.elapsed());
     }
     drop(file);
-    fs::remove_file(path).expect("the file was there");
+    fs::remove_file(path).expect("the file exists");
     times.sort();
     times
 }

@@ -76,7 +76,7 @@ pub fn runtime(name: &str) -> Runtime {
         .thread_name(name)
         .enable_all()
         .build()
-        .expect("threads are to be had")
+        .expect("threads can be spawned")
 }
 
 fn validity() -> Validity {
@@ -96,27 +96,27 @@ impl Bed {
     pub fn found(nodes: usize) -> Self {
         let root = std::env::var_os("QUORUMCALL_BENCH_DIR").map(PathBuf::from);
         let root = root.unwrap_or_else(std::env::temp_dir);
-        let folder = tempfile::tempdir_in(root).expect("a folder can be made");
+        let folder = tempfile::tempdir_in(root).expect("a directory can be created");
         let planned = |site: &&str| {
             let address = address();
-            let site = SiteId::new(site).expect("a proper site");
+            let site = SiteId::new(site).expect("a valid site ID");
             PlannedNode { site, listen: address.clone(), address }
         };
         let plan = Plan {
-            cluster: Label::new("bench").expect("a proper name"),
-            admin: PrincipalId::new(ADMIN).expect("a proper principal"),
+            cluster: Label::new("bench").expect("a valid name"),
+            admin: PrincipalId::new(ADMIN).expect("a valid principal"),
             profile: Profile::City,
             replay: false,
             nodes: SITES[..nodes].iter().map(planned).collect(),
         };
         let mut founded = NewCluster::from_plan(&plan, validity(), &mut rand::rng())
-            .expect("a cluster can be founded");
+            .expect("the cluster bootstraps");
         for (config, _) in &mut founded.nodes {
             config.data = folder.path().join(config.node.0.to_string());
         }
         for (config, _) in &founded.nodes {
             let disk = RealDisk::new(&config.data);
-            std::fs::create_dir_all(&config.data).expect("a folder can be made");
+            std::fs::create_dir_all(&config.data).expect("a directory can be created");
             let log = FileLog::<Tokio>::open_or_create(&disk, LogSettings::default());
             drop(log.expect("an empty log"));
             let member = founded.founding.member(config.node).expect("a founder");
@@ -126,7 +126,7 @@ impl Bed {
                 incarnation: member.incarnation,
                 site: member.site.to_string(),
             };
-            marker.create(&disk).expect("an empty folder takes a marker");
+            marker.create(&disk).expect("the marker is written to an empty directory");
         }
         Self { folder, founded }
     }
@@ -138,12 +138,12 @@ impl Bed {
 
     fn config(&self, number: u64) -> &(node::config::NodeConfig, Identity) {
         let mut nodes = self.founded.nodes.iter();
-        nodes.find(|(config, _)| config.node.0 == number).expect("a node of the plan")
+        nodes.find(|(config, _)| config.node.0 == number).expect("the node is in the plan")
     }
 
     /// Issues a client identity for the cluster.
     pub fn identity(&self, principal: &str) -> Identity {
-        let principal = PrincipalId::new(principal).expect("a proper principal");
+        let principal = PrincipalId::new(principal).expect("a valid principal");
         let authority = &self.founded.authority;
         authority.issue_to(&principal, validity(), &mut rand::rng()).expect("a certificate")
     }
@@ -208,11 +208,14 @@ impl Bed {
 
 /// Returns the log's last timestamp, from which log time continues.
 async fn last_stamp(mut log: FileLog<Tokio>) -> LogTime {
-    let state = log.get_log_state().await.expect("a log that was opened");
+    let state = log.get_log_state().await.expect("the log is open");
     let end = state.last_log_id.map_or(0, |last| last.index + 1);
     // A short tail is enough: apart from a blank entry at the start of its term, the leader writes
     // only commands.
-    let entries = log.try_get_log_entries(end.saturating_sub(16)..end).await.expect("its end");
+    let entries = log
+        .try_get_log_entries(end.saturating_sub(16)..end)
+        .await
+        .expect("the block is terminated");
     let stamp = entries.into_iter().rev().find_map(|entry| match entry.payload {
         Payload::Normal(bytes) => Some(acd::codec::decode_entry(bytes.0).ok()?.stamp),
         _ => None,
@@ -236,9 +239,9 @@ impl Running {
     pub async fn snapshot(&self) {
         let mut metrics = self.node.raft().metrics();
         let before = metrics.borrow_watched().snapshot;
-        self.node.raft().trigger().snapshot().await.expect("Raft runs");
+        self.node.raft().trigger().snapshot().await.expect("Raft is running");
         while metrics.borrow_watched().snapshot == before {
-            metrics.changed().await.expect("Raft runs");
+            metrics.changed().await.expect("Raft is running");
         }
     }
 

@@ -327,7 +327,8 @@ mod tests {
             assert_eq!(refused(), [None, None]);
             must(ConfigCommand::DeletePrincipal { principal: vera.clone(), expected: None });
             must(put);
-            let [certificate, by_ssh] = refused().map(|why| why.expect("it is the first one's"));
+            let [certificate, by_ssh] =
+                refused().map(|why| why.expect("the certificate belongs to the deleted principal"));
             assert!(
                 certificate.contains("a principal with this name was removed"),
                 "{certificate}"

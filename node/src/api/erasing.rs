@@ -389,7 +389,11 @@ mod tests {
             let (board, names) = (Centre::new().board(), ["C-17", ERASED].map(str::to_owned));
             let found = collect_customer_references(&board, &store, &recent, &names).unwrap();
             let expected = ["kyiv:1", "kyiv:1-late", "kyiv:3", "kyiv:3-late"].map(reference);
-            assert_eq!(found.recordings, BTreeSet::from(expected), "{written} are in a file");
+            assert_eq!(
+                found.recordings,
+                BTreeSet::from(expected),
+                "{written} records are in a file"
+            );
             assert_eq!(found.contacts_to_list(LogTime(9)), ["call-3", "call-1"]);
             let next_year = LogTime(9).plus(Millis::days(365));
             assert!(found.contacts_to_list(next_year).is_empty());
@@ -428,7 +432,7 @@ mod tests {
         assert_eq!(
             missing_records_redirect(&old, &others([&old, &[0..=9], &old])),
             None,
-            "nobody has them"
+            "no node has the records"
         );
         assert_eq!(missing_records_redirect(&old, &[]), None);
         // Every node lacks something that another node has.

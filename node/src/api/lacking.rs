@@ -121,10 +121,10 @@ mod tests {
             is_elsewhere(own, others.iter().copied())
         };
         let own = [1..=9, 20..=29];
-        assert!(is_asked(&own, &[&[0..=40], &[]]), "one has everything");
-        assert!(is_asked(&own, &[&[0..=25]]), "it has the end");
-        assert!(!is_asked(&own, &[&own, &[0..=40]]), "both lack the same");
-        assert!(!is_asked(&own, &[]), "there is no other");
-        assert!(is_asked(&[], &[]), "everything has come meanwhile");
+        assert!(is_asked(&own, &[&[0..=40], &[]]), "one peer has all records");
+        assert!(is_asked(&own, &[&[0..=25]]), "the peer has the end of the range");
+        assert!(!is_asked(&own, &[&own, &[0..=40]]), "both nodes lack the same range");
+        assert!(!is_asked(&own, &[]), "there is no peer");
+        assert!(is_asked(&[], &[]), "all records have arrived in the meantime");
     }
 }

@@ -349,7 +349,8 @@ mod tests {
     fn every_method_allows_exactly_the_intended_roles() {
         let meant = meant();
         for method in contract().methods() {
-            let needed = meant.get(&**method).unwrap_or_else(|| panic!("{method} is for nobody"));
+            let needed =
+                meant.get(&**method).unwrap_or_else(|| panic!("{method} has no permitted role"));
             let rule = rule(method).unwrap_or_else(|| panic!("{method} has no rule"));
             let mut callers: Vec<_> = Role::ALL.iter().map(|role| Some(*role)).collect();
             callers.push(None);
@@ -408,7 +409,7 @@ mod tests {
             assert_eq!(may, before.is_ok() && *limit != ScopePolicy::Whole, "{path}");
         }
         let erased = check_stream_access(&state, &petro, "/quorumcall.api.v1.Reads/ListErasures");
-        assert_eq!(erased, Ok(()), "front ends delete the recordings");
+        assert_eq!(erased, Ok(()), "ingresses delete the recordings");
     }
 
     #[test]

@@ -211,7 +211,7 @@ async fn restore_recovers_state_records_and_ca() {
     assert!(again.contact(&callback()).is_some());
     let disk = Arc::new(RealDisk::new(&data));
     let store = RecordStore::open(disk, Box::new(MemoryIndex::default())).unwrap();
-    assert_eq!(store.records(0..=40).unwrap(), records, "the audit trail is back");
+    assert_eq!(store.records(0..=40).unwrap(), records, "the audit log is restored");
     // The CA is unchanged, so existing identities remain valid.
     let authority = Authority::load(&data.join("authority.pem")).unwrap();
     assert_eq!(authority.certificate(), world.authority.certificate());
@@ -261,7 +261,7 @@ async fn ca_key_requires_passphrase() {
     let wrong =
         restore(world.request(&file, Some("another passphrase")), &mut chance()).await.unwrap_err();
     assert!(matches!(wrong, BackupError::Sealed { given: true }), "{wrong}");
-    assert!(!world.path("restored").exists(), "nothing is made");
+    assert!(!world.path("restored").exists(), "nothing is created");
     assert!(Passphrase::new("short").is_err());
     // The file contains neither the key nor the passphrase.
     let bytes = fs::read(&file).unwrap();
@@ -292,7 +292,7 @@ async fn encrypted_backup_is_unreadable_without_passphrase() {
             |given: bool| matches!(refused, BackupError::Encrypted { given: is } if is == given);
         assert!(is_it(passphrase.is_some()), "{refused}");
     }
-    assert!(!world.path("restored").exists(), "nothing is made");
+    assert!(!world.path("restored").exists(), "nothing is created");
     let restored = restore(world.request(&file, Some(SECRET)), &mut chance()).await.unwrap();
     assert_eq!(restored.state_hash, centre().0.state_hash());
 }
@@ -393,7 +393,7 @@ async fn customer_erased_after_backup_stays_erased() {
     assert_eq!((centre.erasures().key(), centre.erasures().of(caller)), (Some(KEY), Some(41)));
     let mut named = centre.erasures().iter().flat_map(|erasure| &erasure.recordings);
     assert!(named.any(|reference| reference.as_str() == recording));
-    assert!(centre.contact(&callback()).is_none(), "nobody calls them back");
+    assert!(centre.contact(&callback()).is_none(), "the customer is not called back");
     let store = RecordStore::open(Arc::new(RealDisk::new(&data)), Box::new(MemoryIndex::default()));
     let is_contact = |logged: &LoggedRecord| matches!(logged.record, Record::Contact(_));
     let records = store.unwrap().records(0..=40).unwrap();

@@ -162,7 +162,10 @@ mod tests {
             DiskIdentity { cluster: 1, node: 2, incarnation: 3, site }.create(&*disk).unwrap();
         };
         make();
-        assert!(islands.epochs().unwrap().is_empty(), "the process died before it had a name");
+        assert!(
+            islands.epochs().unwrap().is_empty(),
+            "the process died before the directory was renamed"
+        );
         assert!(!data.path().join("island/new").exists());
 
         make();
@@ -170,13 +173,13 @@ mod tests {
         make();
         islands.keep(7).unwrap();
         assert_eq!(islands.epochs().unwrap(), [7, 0x2a]);
-        assert!(islands.open(7).is_ok(), "also soon after it was closed");
+        assert!(islands.open(7).is_ok(), "the island reopens right after being closed");
         islands.delete(7).unwrap();
         assert!(!data.path().join("island/0000000000000007").exists());
 
         let folder = data.path().join("island/000000000000002a");
         fs::remove_file(folder.join(MARKER)).unwrap();
         assert!(islands.epochs().unwrap().is_empty());
-        assert!(!folder.exists(), "the process died while it was deleted");
+        assert!(!folder.exists(), "the process died during the deletion");
     }
 }

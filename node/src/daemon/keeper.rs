@@ -156,7 +156,7 @@ mod tests {
             assert_eq!(keeper.p256(&one).is_some(), is_ours);
         }
         one.save(&folder.path().join(P256_FILE)).unwrap();
-        assert!(keeper.p256(&one).is_none(), "its key is Ed25519");
+        assert!(keeper.p256(&one).is_none(), "the key is Ed25519");
         std::fs::write(folder.path().join(P256_FILE), "?").unwrap();
         assert!(keeper.p256(&one).is_none());
         let first = Identity::load(&folder.path().join(IDENTITY_FILE)).unwrap();

@@ -234,14 +234,18 @@ mod tests {
         fence.begin(|| id(9));
         fence.raise(DrillId(1), 10 * SECOND);
         assert_eq!(fence.standing(), Some(ActiveFence { drill: DrillId(1), left: 10 * SECOND }));
-        assert_eq!(fence.cut_off_at(DrillId(1)), None, "more may yet be applied");
+        assert_eq!(fence.cut_off_at(DrillId(1)), None, "more entries may still be applied");
         clock.store(109, Ordering::Relaxed);
         assert_eq!(fence.standing().map(|up| up.left), Some(SECOND));
         clock.store(110, Ordering::Relaxed);
         assert_eq!(fence.standing(), None);
-        assert_eq!(fence.cut_off_at(DrillId(1)), id(9), "what it had before anything came in");
+        assert_eq!(
+            fence.cut_off_at(DrillId(1)),
+            id(9),
+            "the position is the one before any entry was received"
+        );
         fence.lift(DrillId(1), id(20));
-        assert_eq!(fence.cut_off_at(DrillId(1)), id(9), "what came in later does not count");
+        assert_eq!(fence.cut_off_at(DrillId(1)), id(9), "entries received later are ignored");
     }
 
     #[test]
@@ -265,7 +269,7 @@ mod tests {
         assert_eq!((fence.standing(), fence.cut_off_at(DrillId(2))), (None, None));
         fence.raise(DrillId(3), 10 * SECOND);
         fence.lift(DrillId(2), id(9));
-        assert!(fence.standing().is_some(), "the end of another one is no end");
+        assert!(fence.standing().is_some(), "the end of another drill does not lift the fence");
     }
 
     #[test]

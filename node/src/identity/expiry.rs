@@ -188,7 +188,10 @@ mod tests {
         let old = (day(0), day(365));
         assert!(is_replacement((day(350), day(715)), old));
         assert!(is_replacement((day(400), day(765)), old));
-        assert!(!is_replacement((day(100), day(465)), old), "it may be a second machine's");
+        assert!(
+            !is_replacement((day(100), day(465)), old),
+            "the certificate may belong to a second machine"
+        );
         assert!(!is_replacement((day(350), day(360)), old));
         assert!(!is_replacement(old, old));
     }

@@ -196,7 +196,7 @@ mod tests {
                 let sound = SigningRequest::parse(&request).unwrap();
                 assert_eq!(read.fingerprint(), sound.fingerprint(), "byte {at}");
             }
-            assert!(SigningRequest::parse(&request[..at]).is_err(), "cut at {at}");
+            assert!(SigningRequest::parse(&request[..at]).is_err(), "truncated at {at}");
         }
         assert!(SigningRequest::parse(&[0x30; 4_096]).is_err());
         let other = KeyPair::generate_for(&PKCS_ECDSA_P384_SHA384).unwrap();

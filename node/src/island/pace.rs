@@ -51,7 +51,7 @@ mod tests {
     async fn sent(takes: Duration, fails: usize) -> (Result<Option<usize>, usize>, Vec<Duration>) {
         let (begun, times) = (TokioInstant::now(), RefCell::new(Vec::new()));
         let send = async |part: usize| {
-            assert_eq!(part, times.borrow().len(), "in their order");
+            assert_eq!(part, times.borrow().len(), "chunks are sent in order");
             times.borrow_mut().push(begun.elapsed());
             TokioRuntime::sleep(takes).await;
             if part < fails { Ok(part) } else { Err(part) }

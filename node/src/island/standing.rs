@@ -195,9 +195,18 @@ mod tests {
             Standing { asker, goes_on, neighbours, ..cut_off(&centre) }.refusal().is_some()
         };
         assert!(is_refused("pbx-2", false, island(0, "pbx-2")));
-        assert!(!is_refused("pbx-2", true, island(0, "pbx-2")), "its own one has calls, too");
-        assert!(!is_refused("pbx-1", false, island(0, "pbx-2")), "that has none of its calls");
-        assert!(!is_refused("pbx-2", false, island(0, "pbx-1")), "the city has done without it");
+        assert!(
+            !is_refused("pbx-2", true, island(0, "pbx-2")),
+            "the connector's own island has calls too"
+        );
+        assert!(
+            !is_refused("pbx-1", false, island(0, "pbx-2")),
+            "that island has none of the connector's calls"
+        );
+        assert!(
+            !is_refused("pbx-2", false, island(0, "pbx-1")),
+            "the site has operated without the connector"
+        );
         assert!(is_refused("pbx-1", false, Island { index: 3, ..island(9, "pbx-2") }));
     }
 
@@ -212,11 +221,11 @@ mod tests {
             ..cut_off(&centre)
         };
         assert_eq!(cut_off(&centre).refusal(), None);
-        assert_eq!(started(9).refusal(), None, "it was started again while it was cut off");
+        assert_eq!(started(9).refusal(), None, "the node restarted while partitioned");
         let too_late = "this node's copy of the cluster state is out of date";
         assert_eq!(started(11).refusal().as_deref(), Some(too_late));
         let asked = Standing { by_person: true, ended_by: Some("olena".to_owned()), ..started(11) };
-        assert_eq!(asked.refusal(), None, "it was without power, and so were the lines");
+        assert_eq!(asked.refusal(), None, "the node and its links lost power");
 
         type Change = fn(&mut Standing<'_>);
         let cases: [(Change, &str); 6] = [
@@ -251,8 +260,8 @@ mod tests {
             centre.apply(index, LogTime(NOW), submission, &mut Vec::new()).unwrap();
             let site = centre.site(&site).unwrap();
             let is_left = |minutes: u64| is_left(site, Some(Duration::from_secs(60 * minutes)));
-            assert!(!is_left(2), "its gateways may be about to end it");
-            assert_eq!(is_left(4), is_back(site), "nobody else does");
+            assert!(!is_left(2), "the site's gateways may be about to end island mode");
+            assert_eq!(is_left(4), is_back(site), "the island is abandoned once the site is back");
             is_back(site)
         };
         let kyiv = || SiteId::new("kyiv").unwrap();

@@ -41,7 +41,7 @@ mod tests {
         assert!(rate_limit.may());
         assert!(!rate_limit.may());
         tokio::time::advance(second / 2).await;
-        assert!(!rate_limit.may(), "asking in between changes nothing");
+        assert!(!rate_limit.may(), "intermediate checks change nothing");
         tokio::time::advance(second / 2).await;
         assert!(rate_limit.may());
         assert!(!rate_limit.may());

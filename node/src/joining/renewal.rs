@@ -416,7 +416,7 @@ mod tests {
         for (day, is_due) in [(70, false), (159, false), (160, true), (190, true), (300, true)] {
             assert_eq!(term.is_due(day * DAY_MS), is_due, "day {day}");
         }
-        assert!(term.is_due(69 * DAY_MS), "made by a clock that was ahead");
+        assert!(term.is_due(69 * DAY_MS), "issued by a clock that was ahead");
         let of_1970 = ValidityPeriod::of(&identity(&authority(), days(0, 90))).unwrap();
         assert_eq!(of_1970.begins_s, 0);
     }
@@ -426,10 +426,7 @@ mod tests {
         let authority = authority();
         let signed_at = |day: u64| identity(&authority, Validity::of_node(day * DAY_MS));
         assert!(check_fresh(&signed_at(20_000), NOW_MS).is_ok());
-        assert!(
-            check_fresh(&signed_at(19_950), NOW_MS).is_ok(),
-            "it has ten days before it is due"
-        );
+        assert!(check_fresh(&signed_at(19_950), NOW_MS).is_ok(), "renewal is not due for ten days");
         for (day, expected) in
             [(19_930, "does not extend"), (19_900, "expired"), (20_031, "not yet valid")]
         {
@@ -479,7 +476,10 @@ mod tests {
         assert_eq!(renewed.node(), Some(NodeId(3)));
         let on_disk = kept.identity.lock().unwrap().clone().unwrap();
         assert_eq!(on_disk.certificate(), renewed.certificate());
-        assert!(renew_at_start(&kept, &renewed, NOW_MS).unwrap().is_none(), "it is good");
+        assert!(
+            renew_at_start(&kept, &renewed, NOW_MS).unwrap().is_none(),
+            "the credential is valid"
+        );
         let full = Kept::new(kept.authority, true);
         assert!(renew_at_start(&full, &ended, NOW_MS).is_err());
     }

@@ -172,7 +172,7 @@ mod tests {
         apply(&mut centre, "olena", ConfigCommand::PutCalendar { config, expected }.into());
         let settings = Settings { day_starts: vec![LogTime(NOW)], ..Settings::default() };
         apply(&mut centre, "olena", ConfigCommand::PutSettings { settings, expected }.into());
-        assert!(due(&centre).is_empty(), "nobody said how they go on");
+        assert!(due(&centre).is_empty(), "no rule extends the hours");
 
         let hours = r#"{"time_zone":"Europe/Kyiv","weekly":{"mon":["09:00-18:00"]}}"#;
         for (of, rules) in [(Some(id.clone()), hours), (None, "Europe/Kyiv")] {
@@ -186,7 +186,7 @@ mod tests {
         }
         assert!(due(&centre).is_empty());
         let (calendar, revision) = centre.calendar(&id).unwrap();
-        assert_eq!((calendar.open.len(), revision), (57, Revision(1)), "a Monday each week");
+        assert_eq!((calendar.open.len(), revision), (57, Revision(1)), "one Monday per week");
         assert_eq!(centre.settings().day_starts.len(), 402);
 
         // An older release writes the same hours, and then different ones.
@@ -194,11 +194,11 @@ mod tests {
         config.open.truncate(20);
         config.covers_until = config.open[19].end;
         apply(&mut centre, "olena", ConfigCommand::PutCalendar { config, expected }.into());
-        assert_eq!(due(&centre).len(), 1, "they go on");
+        assert_eq!(due(&centre).len(), 1, "the hours are extended");
         let (calendar, _) = centre.calendar(&id).unwrap();
         let config = Calendar { open: vec![], ..calendar.clone() };
         apply(&mut centre, "olena", ConfigCommand::PutCalendar { config, expected }.into());
-        assert!(due(&centre).is_empty(), "nobody said how these go on");
+        assert!(due(&centre).is_empty(), "no rule extends these hours");
     }
 
     #[test]

@@ -203,8 +203,16 @@ mod tests {
         assert_eq!(upgrade_obstacle(1, 2, &members), None);
         let none = "no node supports feature level 3";
         assert_eq!(upgrade_obstacle(2, 3, &members), waits(none));
-        assert_eq!(upgrade_obstacle(2, 2, &members), None, "the state says that it is done");
+        assert_eq!(
+            upgrade_obstacle(2, 2, &members),
+            None,
+            "the state shows the upgrade as complete"
+        );
         let far = Rejection::WrongVersion { now: 1, next: 2, to: 9 };
-        assert_eq!(upgrade_obstacle(1, 9, &members), Some(far), "it never comes into the log");
+        assert_eq!(
+            upgrade_obstacle(1, 9, &members),
+            Some(far),
+            "the command never reaches the log"
+        );
     }
 }

@@ -110,13 +110,13 @@ async fn quorum_outage_within_term_is_a_gap() {
         pass(100).await;
         clock.on_quorum_response(leader(7), now(), SILENCE);
     }
-    assert!(!clock.has_gap(SILENCE), "an idle leader is heard by its heartbeats");
+    assert!(!clock.has_gap(SILENCE), "an idle leader's heartbeats prevent a gap");
     pass(30_000).await;
     assert!(clock.has_gap(SILENCE));
     clock.on_quorum_response(leader(7), now(), SILENCE);
     pass(100).await;
     clock.on_quorum_response(leader(7), now(), SILENCE);
-    assert!(clock.has_gap(SILENCE), "until it is written down");
+    assert!(clock.has_gap(SILENCE), "the gap remains until it is logged");
     assert_eq!(clock.begin_term(leader(7)).1, Millis(30_000));
     clock.on_term_begun(leader(7));
     assert!(!clock.has_gap(SILENCE));
@@ -151,7 +151,7 @@ async fn slow_disk_is_not_a_gap() {
         clock.on_quorum_response(leader(7), now(), SILENCE);
     }
     clock.on_term_begun(leader(7));
-    assert!(!clock.has_gap(SILENCE), "or the leader would write down gaps, and nothing else");
+    assert!(!clock.has_gap(SILENCE), "otherwise the leader would log nothing but gaps");
 }
 
 #[tokio::test(start_paused = true)]

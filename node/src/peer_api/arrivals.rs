@@ -235,7 +235,7 @@ mod tests {
         let refused = arrivals.begin(part(0)).unwrap_err();
         assert_eq!(Part::read(refused.metadata()), part(snapshot.length()));
         arrivals.begin(part(snapshot.length())).unwrap();
-        assert!(arrivals.last().whole.is_some(), "nothing more is to come");
+        assert!(arrivals.last().whole.is_some(), "no more data is expected");
         arrivals.forget::<TokioRuntime>(snapshot).await;
         arrivals.begin(part(0)).unwrap();
     }

@@ -340,7 +340,7 @@ mod tests {
             assert_eq!((1..).find(|_| backoff.is_over(&hours)), Some(pauses));
             backoff.note(&hours, false);
         }
-        assert!(!backoff.is_over(&hours[..2]), "the oldest have expired");
+        assert!(!backoff.is_over(&hours[..2]), "the oldest entries have expired");
         assert!(backoff.is_over(&[9, 7]));
         backoff.note(&hours, true);
         assert!(backoff.is_over(&hours));

@@ -217,7 +217,11 @@ mod tests {
         let last = u64::from(BASELINE_ENTRIES) + 1;
         for before in 0..last {
             assert!(send.send(request(before, true, before)).is_ok());
-            assert_eq!(sizes(taken.next().now_or_never()), Some((1, 1)), "it does not wait");
+            assert_eq!(
+                sizes(taken.next().now_or_never()),
+                Some((1, 1)),
+                "the contact is not waiting"
+            );
             advance(MS).await;
         }
         (send, taken, last)
@@ -228,7 +232,7 @@ mod tests {
         let (send, mut taken, last) = follower().await;
         for before in last..last + 3 {
             assert!(send.send(request(before, true, before)).is_ok());
-            assert!(taken.next().now_or_never().is_none(), "it waits for the next entry");
+            assert!(taken.next().now_or_never().is_none(), "the stream waits for the next entry");
             advance(MS / 2).await;
         }
         let three = taken.next().await.expect("three entries");
@@ -243,7 +247,11 @@ mod tests {
         assert_eq!(sizes(taken.next().now_or_never()), Some((1, 1)));
         assert_eq!(sizes(taken.next().now_or_never()), Some((1, 0)));
         assert!(send.send(request(last + 1, true, last + 1)).is_ok());
-        assert_eq!(sizes(taken.next().now_or_never()), Some((1, 1)), "the first after a pause");
+        assert_eq!(
+            sizes(taken.next().now_or_never()),
+            Some((1, 1)),
+            "the first entry after a pause is sent immediately"
+        );
     }
 
     #[tokio::test(start_paused = true)]
@@ -293,7 +301,11 @@ mod tests {
             others.filter(|own| is_spare(*own, leader, &sets)).collect()
         };
         assert_eq!(spare(&[1, 2, 3, 4, 5, 6], 1), [5, 6]);
-        assert_eq!(spare(&[1, 2, 3, 4, 5], 5), [3, 4, 6], "who does not vote is never needed");
+        assert_eq!(
+            spare(&[1, 2, 3, 4, 5], 5),
+            [3, 4, 6],
+            "a non-voter is never needed for the quorum"
+        );
         assert_eq!(spare(&[1, 2, 3], 1), [3, 4, 5, 6]);
         assert_eq!(spare(&[1, 2, 3], 3), [2, 4, 5, 6]);
         assert_eq!(spare(&[1, 2], 1), [3, 4, 5, 6]);

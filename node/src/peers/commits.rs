@@ -95,23 +95,23 @@ mod tests {
         let mut sent = Box::pin(with_entries::<TokioRuntime>(Box::pin(requests)));
         let began = tokio::time::Instant::now();
         for index in 1..=u64::from(STREAK_MIN) {
-            send.send(request(None, index)).expect("it is read");
+            send.send(request(None, index)).expect("the peer reads the data");
             assert_eq!(told(sent.next().await), (0, index));
-            send.send(request(Some(index + 1), index)).expect("it is read");
+            send.send(request(Some(index + 1), index)).expect("the peer reads the data");
             assert_eq!(told(sent.next().await), (1, index));
         }
-        send.send(request(None, 7)).expect("it is read");
-        assert!(sent.next().now_or_never().is_none(), "it waits for the next entry");
-        send.send(request(Some(8), 7)).expect("it is read");
+        send.send(request(None, 7)).expect("the peer reads the data");
+        assert!(sent.next().now_or_never().is_none(), "the stream waits for the next entry");
+        send.send(request(Some(8), 7)).expect("the peer reads the data");
         assert_eq!(told(sent.next().await), (1, 7));
         assert_eq!(began.elapsed(), Duration::ZERO);
 
         // The run's last commit is slightly delayed. The one after it is sent immediately.
-        send.send(request(None, 8)).expect("it is read");
+        send.send(request(None, 8)).expect("the peer reads the data");
         assert_eq!(told(sent.next().await), (0, 8));
         let waited = began.elapsed();
         assert!((PIGGYBACK_WAIT..=2 * PIGGYBACK_WAIT).contains(&waited), "{waited:?}");
-        send.send(request(None, 9)).expect("it is read");
+        send.send(request(None, 9)).expect("the peer reads the data");
         assert_eq!(told(sent.next().await), (0, 9));
         assert_eq!(began.elapsed(), waited);
 

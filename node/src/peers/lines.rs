@@ -197,28 +197,28 @@ mod tests {
     fn link_is_unknown_then_broken_after_three_seconds() {
         let lines = Lines::default();
         let line = || lines.own().get(&2).copied();
-        assert_eq!(line(), None, "nobody was asked");
+        assert_eq!(line(), None, "no request was sent");
         lines.asked(2, age(100));
-        assert_eq!(line(), None, "it may still answer");
+        assert_eq!(line(), None, "the peer may still respond");
         lines.answered(2, ROUND_TRIP, age(100), None);
         assert_eq!(line(), Some(WORKS));
         lines.asked(2, age(100));
-        assert_eq!(line(), Some(WORKS), "an answer takes a moment");
+        assert_eq!(line(), Some(WORKS), "a response may take a moment");
         lines.answered(2, ROUND_TRIP, age(1_900), None);
         lines.asked(2, age(900));
-        assert_eq!(line(), None, "an answer is missing");
+        assert_eq!(line(), None, "a response is missing");
         lines.answered(2, ROUND_TRIP, age(4_000), None);
-        assert_eq!(line(), None, "this node asked nothing for a while");
+        assert_eq!(line(), None, "this node sent no probes for a while");
         lines.asked(2, age(3_000));
         lines.asked(2, age(10));
-        assert_eq!(line(), Some(Line::Broken), "the first open question counts");
+        assert_eq!(line(), Some(Line::Broken), "the first unanswered probe counts");
         assert_eq!(
             [lines.take_outage_notice(2), lines.take_outage_notice(2)],
             [true, false],
             "once"
         );
         lines.retain(|_| false);
-        assert_eq!(line(), None, "it is no member any more");
+        assert_eq!(line(), None, "the peer is no longer a member");
         assert!(!lines.take_outage_notice(2));
     }
 
@@ -230,12 +230,12 @@ mod tests {
         let reported = BTreeMap::from([(2, (of_peer.clone(), Duration::from_millis(900)))]);
         assert_eq!(lines.reported(), reported);
         lines.answered(2, ROUND_TRIP, age(10), None);
-        assert_eq!(lines.reported(), reported, "this answer was not about lines");
+        assert_eq!(lines.reported(), reported, "this response has no link report");
         lines.answered(2, ROUND_TRIP, age(3_000), None);
-        assert_eq!(lines.reported(), BTreeMap::new(), "the peer is silent");
+        assert_eq!(lines.reported(), BTreeMap::new(), "the peer is unreachable");
         lines.answered(2, ROUND_TRIP, age(15_000), Some(of_peer));
         lines.answered(2, ROUND_TRIP, age(10), None);
-        assert_eq!(lines.reported(), BTreeMap::new(), "the report is old");
+        assert_eq!(lines.reported(), BTreeMap::new(), "the report is stale");
     }
 
     #[test]
@@ -245,17 +245,21 @@ mod tests {
         lines.called(2, age(900));
         assert_eq!(lines.unreached(1), BTreeSet::from([2]));
         lines.called(2, age(3_000));
-        assert_eq!(lines.unreached(1), BTreeSet::new(), "it is off, or cut off");
+        assert_eq!(lines.unreached(1), BTreeSet::new(), "the peer is down or partitioned");
         lines.called(2, age(900));
         lines.answered(2, ROUND_TRIP, age(10), Some(NodeLinks::from([(1, Line::Broken)])));
-        assert_eq!(lines.unreached(1), BTreeSet::from([1]), "all who answer say so of this node");
+        assert_eq!(
+            lines.unreached(1),
+            BTreeSet::from([1]),
+            "all responding peers report this node as unreachable"
+        );
         lines.answered(3, ROUND_TRIP, age(10), Some(NodeLinks::from([(1, WORKS)])));
         assert_eq!(lines.unreached(1), BTreeSet::new());
         lines.asked(4, age(5_000));
         lines.called(4, age(900));
         assert_eq!(lines.unreached(1), BTreeSet::from([4]));
         lines.answered(3, ROUND_TRIP, age(10), Some(NodeLinks::from([(1, WORKS), (4, WORKS)])));
-        assert_eq!(lines.unreached(1), BTreeSet::new(), "only the line from here is broken");
+        assert_eq!(lines.unreached(1), BTreeSet::new(), "only the link from this node is down");
     }
 
     #[test]

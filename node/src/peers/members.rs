@@ -321,7 +321,7 @@ mod tests {
         };
         directory.introduce([(5, member(5)), (1, member(9))].into());
         assert_eq!(directory.get(5), Some(member(5)));
-        assert_eq!(directory.get(1).unwrap().incarnation, 101, "the membership counts");
+        assert_eq!(directory.get(1).unwrap().incarnation, 101, "the membership takes precedence");
         let numbers = |directory: &Directory| {
             directory.all().into_iter().map(|(node, _)| node).collect::<Vec<_>>()
         };
@@ -330,9 +330,9 @@ mod tests {
         directory.replace([(1, member(1))].into());
         assert_eq!(numbers(&directory), [1, 2, 3, 5]);
         directory.replace([(1, member(1)), (2, member(2)), (5, member(5))].into());
-        assert_eq!(numbers(&directory), [1, 2, 5], "3 has gone meanwhile");
+        assert_eq!(numbers(&directory), [1, 2, 5], "node 3 has left in the meantime");
         directory.replace([(1, member(1)), (2, member(2))].into());
-        assert_eq!(directory.get(5), None, "5 was a member, and is not any more");
+        assert_eq!(directory.get(5), None, "node 5 is no longer a member");
     }
 
     #[test]
@@ -342,8 +342,8 @@ mod tests {
         let own = directory_1.own();
         assert!(call(&DiskIdentity { cluster: 8, ..own.clone() }, &two, "node-1").is_err());
         assert!(call(own, &two, "anna").is_err());
-        assert!(call(own, &two, "node-01").is_err(), "a node has one name");
-        assert!(call(own, &two, "node-3").is_err(), "one node in another's name");
+        assert!(call(own, &two, "node-01").is_err(), "a node has only one valid name");
+        assert!(call(own, &two, "node-3").is_err(), "a node cannot impersonate another");
         let nine = DiskIdentity { node: 9, ..own.clone() };
         let error = call(&nine, &two, "node-9").unwrap_err();
         assert!(error.message().contains("not a cluster member"), "{error}");

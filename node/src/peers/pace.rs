@@ -230,6 +230,6 @@ mod tests {
         let began = tokio::time::Instant::now();
         pace.pass(4 << 10).await;
         let took = began.elapsed();
-        assert!(took >= 2 * interval, "4 KiB in {took:?}: with four of them more than 2 Mbit/s");
+        assert!(took >= 2 * interval, "4 KiB in {took:?}: four such streams would exceed 2 Mbit/s");
     }
 }

@@ -407,7 +407,11 @@ mod tests {
     fn outlier_clock_is_reported_as_skewed() {
         assert_eq!(neighbours(&[900, 910]).clock_error_ms(), Some(-900));
         assert_eq!(neighbours(&[-3, 900]).clock_error_ms(), Some(0));
-        assert_eq!(neighbours(&[900]).clock_error_ms(), None, "nobody can tell who is wrong");
+        assert_eq!(
+            neighbours(&[900]).clock_error_ms(),
+            None,
+            "the faulty clock cannot be identified"
+        );
     }
 
     #[test]
@@ -422,13 +426,19 @@ mod tests {
     fn only_voters_count_for_clock_agreement() {
         // Node 1 probes. Nodes 2 and 3 agree with its clock, and nodes 4 to 6 do not.
         let neighbours = neighbours(&[0, -20, 900, 900, 900]);
-        assert!(neighbours.has_clock_quorum(1, &[1, 2, 3]), "three learners are wrong");
-        assert!(!neighbours.has_clock_quorum(1, &[1, 4, 5]), "two learners are right");
-        assert!(!neighbours.has_clock_quorum(1, &[1, 2, 4, 5]), "half is no majority");
-        assert!(neighbours.has_clock_quorum(1, &[1]), "whoever votes alone");
-        assert!(neighbours.has_clock_quorum(1, &[2, 3, 4]), "it is no voter itself");
-        assert!(!neighbours.has_clock_quorum(1, &[1, 8, 9]), "voters that do not answer");
-        assert!(!neighbours.has_clock_quorum(1, &[]), "nobody is known to vote");
+        assert!(
+            neighbours.has_clock_quorum(1, &[1, 2, 3]),
+            "three learners with wrong clocks do not count"
+        );
+        assert!(
+            !neighbours.has_clock_quorum(1, &[1, 4, 5]),
+            "two learners with correct clocks do not count"
+        );
+        assert!(!neighbours.has_clock_quorum(1, &[1, 2, 4, 5]), "half is not a quorum");
+        assert!(neighbours.has_clock_quorum(1, &[1]), "a sole voter is a quorum");
+        assert!(neighbours.has_clock_quorum(1, &[2, 3, 4]), "this node is not a voter");
+        assert!(!neighbours.has_clock_quorum(1, &[1, 8, 9]), "unreachable voters do not count");
+        assert!(!neighbours.has_clock_quorum(1, &[]), "no voters are known");
     }
 
     #[test]

@@ -130,7 +130,10 @@ mod tests {
         let second = note(&starts, Some(u64::MAX)).await;
         assert!(starts.is_last(second) && !starts.is_last(first));
         let late = note(&starts, Some(7)).await;
-        assert!(!starts.is_last(late) && starts.is_last(second), "the first does not return");
+        assert!(
+            !starts.is_last(late) && starts.is_last(second),
+            "the first boot does not become current again"
+        );
     }
 
     #[tokio::test(start_paused = true)]
@@ -139,7 +142,7 @@ mod tests {
         let (first, second) = (note(&starts, Some(1)).await, note(&starts, Some(2)).await);
         for _ in 0..2 * PROBES_TO_REVERT {
             starts.on_probe_response(Some(1));
-            assert!(starts.is_last(second) && !starts.is_last(first), "both run");
+            assert!(starts.is_last(second) && !starts.is_last(first), "both processes are running");
         }
         (0..PROBES_TO_REVERT).for_each(|_| starts.on_probe_response(Some(1)));
         assert!(starts.is_last(first) && !starts.is_last(second));
@@ -151,6 +154,6 @@ mod tests {
         let silent = note(&starts, None).await;
         assert!(starts.is_last(silent));
         note(&starts, Some(1)).await;
-        assert!(starts.is_last(silent), "it was updated");
+        assert!(starts.is_last(silent), "the peer was upgraded");
     }
 }

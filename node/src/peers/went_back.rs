@@ -388,13 +388,13 @@ mod tests {
         let leader = told(id(2, 90), id(2, 95));
         let lacks = |known: LostEntries| (known.went_back, known.needed, known.perhaps);
         let judged = assess_loss(&[leader, told(id(2, 80), id(2, 90))], id(2, 90));
-        assert_eq!(lacks(judged), (None, None, id(2, 95)), "it was only away");
+        assert_eq!(lacks(judged), (None, None, id(2, 95)), "the node was only unreachable");
         let judged = assess_loss(&[leader], id(2, 89));
         assert_eq!(lacks(judged), (Some(RollbackState::MissingEntries), id(2, 90), id(2, 95)));
         assert_eq!(
             assess_loss(&[leader], id(3, 40)),
             LostEntries::default(),
-            "a later leader overwrote it"
+            "a later leader overwrote the entry"
         );
         assert_eq!(
             assess_loss(&[Told::default()], id(1, 1)),
@@ -403,7 +403,7 @@ mod tests {
         );
         let applied = Told { committed: id(2, 93), ..leader };
         let judged = assess_loss(&[applied], id(2, 90));
-        assert_eq!(lacks(judged), (None, id(2, 93), id(2, 95)), "it was only away");
+        assert_eq!(lacks(judged), (None, id(2, 93), id(2, 95)), "the node was only unreachable");
     }
 
     #[test]
@@ -416,7 +416,7 @@ mod tests {
         assert_eq!(needed.at(id(2, 89)), needed);
         let caught_up = needed.at(id(2, 90));
         assert_eq!(caught_up.went_back, Some(RollbackState::CaughtUp));
-        assert_eq!(caught_up.required_of_leader(), id(2, 95), "it may have been committed");
+        assert_eq!(caught_up.required_of_leader(), id(2, 95), "the entry may have been committed");
         assert_eq!(needed.at(id(3, 91)).required_of_leader(), None);
     }
 
@@ -428,7 +428,7 @@ mod tests {
             *past.known() = LostEntries { needed, perhaps, went_back: None };
             assert!(!past.can_vote_for(None) && !past.can_vote_for(id(2, 94)));
             assert!(past.can_vote_for(id(2, 95)) && past.can_vote_for(id(3, 1)));
-            assert!(!past.may_stand(), "this node is a candidate like any other");
+            assert!(!past.may_stand(), "the vote restriction applies to this node's own candidacy");
         }
     }
 
@@ -445,7 +445,7 @@ mod tests {
         assert_eq!(
             (judged.went_back, judged.required_of_leader()),
             (None, committed),
-            "it was only away"
+            "the node was only unreachable"
         );
     }
 

@@ -57,9 +57,9 @@ fn of_changes<T, E: Explain>(
 ) -> Vec<Explanation> {
     let refused = |&(from, to): &(&str, &str)| {
         let text = good.replacen(from, to, 1);
-        assert_ne!(text, good, "{from:?} is not in it");
+        assert_ne!(text, good, "{from:?} is not in the text");
         let error = parse(&text, Path::new("/srv/a node/file.toml")).err();
-        error.unwrap_or_else(|| panic!("{to:?} is taken")).explain()
+        error.unwrap_or_else(|| panic!("{to:?} was accepted")).explain()
     };
     changes.iter().map(refused).collect()
 }
@@ -418,7 +418,7 @@ fn assert_all_translated() {
     let made: BTreeSet<&str> = all.iter().map(|explanation| explanation.code).collect();
     let codes = EXIT_CODES.iter().flat_map(|(_, codes)| codes.iter().copied());
     let missing: Vec<_> = codes.filter(|code| !made.contains(code)).collect();
-    assert!(missing.is_empty(), "nothing here makes {missing:?}");
+    assert!(missing.is_empty(), "no test case produces {missing:?}");
 }
 
 #[test]

@@ -259,7 +259,7 @@ mod tests {
         };
         assert!(!are_due(10, ClusterCommand::Tick) && !are_due(20, erase(1)));
         assert!(!are_due(79, erase(2)) && are_due(80, ClusterCommand::Tick));
-        assert!(!are_due(200, ClusterCommand::Tick), "once for both");
+        assert!(!are_due(200, ClusterCommand::Tick), "one write covers both erasures");
     }
 
     #[test]
@@ -274,7 +274,7 @@ mod tests {
         };
         assert_eq!([1, 2, 3, 4].map(|entry| segments_after(entry, 0)), [1, 2, 3, 4]);
         assert_eq!(segments_after(5, 1), 4);
-        assert_eq!(segments_after(6, 5), 2, "the last ones stay in any case");
+        assert_eq!(segments_after(6, 5), 2, "the newest segments are always retained");
     }
 
     #[test]
@@ -317,7 +317,7 @@ mod tests {
         writer.write(batch(10, 19));
         assert!(writer.write_and_wait(batch(20, 29)).await.is_err());
         assert_eq!((writer.has_failed(), writer.written()), (true, 9));
-        assert_eq!(store.covered_to(), Some(9), "nothing passes for whole");
+        assert_eq!(store.covered_to(), Some(9), "incomplete data is not reported as complete");
     }
 
     #[tokio::test]

@@ -108,7 +108,7 @@ mod tests {
         while done.iter().any(|done| matches!(done, Ok(true))) {
             done = step();
         }
-        assert!(done.iter().all(Result::is_err), "{done:?}: both say what could not be read");
+        assert!(done.iter().all(Result::is_err), "{done:?}: both report the read failure");
         assert_eq!(records.records(1..=1).unwrap(), []);
     }
 

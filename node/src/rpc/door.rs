@@ -142,8 +142,8 @@ mod tests {
     #[test]
     fn calls_are_routed_to_the_named_island_only() {
         let (door, [first, second]) = (Door::default(), [7, 8].map(proto::island_authority));
-        assert_eq!(refused(&door, "kyiv-1.example:7400"), None, "it is for the node itself");
-        assert_eq!(refused(&door, &first), Some(Code::Unavailable), "there is none");
+        assert_eq!(refused(&door, "kyiv-1.example:7400"), None, "the address is the node's own");
+        assert_eq!(refused(&door, &first), Some(Code::Unavailable), "no phone rings");
         let side = || Side { gate: Arc::new(Anybody), routes: Routes::default() };
         door.open(7, side());
         assert_eq!(refused(&door, &first), Some(Code::Ok));

@@ -262,7 +262,7 @@ mod tests {
         assert_eq!(idle.caller().leaves().await, "idle timeout");
         assert_eq!(started.elapsed(), IDLE_TIMEOUT);
         let waits = TokioRuntime::timeout(4 * IDLE_TIMEOUT, busy.caller().leaves()).await;
-        assert!(waits.is_err(), "an answer may take its time");
+        assert!(waits.is_err(), "a slow response is allowed");
         drop(request);
         assert_eq!(busy.caller().leaves().await, "idle timeout");
     }

@@ -95,9 +95,9 @@ mod tests {
             let frame = poll_fn(|cx| body::Body::poll_frame(Pin::new(&mut answer), cx));
             block_on(frame).map(|frame| frame.expect("a frame"))
         };
-        let first = next().expect("it goes on").into_data().expect("data");
+        let first = next().expect("the operation continues").into_data().expect("data");
         assert_eq!(first, "first");
-        dismiss.send("revoked".to_owned()).expect("it waits");
+        dismiss.send("revoked".to_owned()).expect("the contact is waiting");
         let last = next().expect("a status").into_trailers().expect("trailers");
         assert_eq!(last["grpc-message"], "revoked");
         assert!(next().is_none());

@@ -204,7 +204,7 @@ mod tests {
         };
         let connected = happy_eyeballs(addresses.clone(), connect);
         let connected = TokioRuntime::timeout(2 * CONNECTION_ATTEMPT_DELAY, connected).await;
-        assert_eq!(connected.expect("in time").unwrap(), addresses[1]);
+        assert_eq!(connected.expect("no timeout").unwrap(), addresses[1]);
     }
 
     #[tokio::test]

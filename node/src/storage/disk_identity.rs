@@ -106,9 +106,9 @@ mod tests {
     }
 
     fn marked() -> (tempfile::TempDir, RealDisk) {
-        let folder = tempfile::tempdir().expect("a temporary folder");
+        let folder = tempfile::tempdir().expect("a temporary directory");
         let disk = RealDisk::new(folder.path());
-        marker().create(&disk).expect("an empty folder can be marked");
+        marker().create(&disk).expect("the marker is written to an empty directory");
         (folder, disk)
     }
 

@@ -327,7 +327,7 @@ mod tests {
     #[test]
     fn every_code_has_an_entry_in_the_reference() {
         let reference = include_str!("../../../docs/errors.md");
-        let section = reference.split("\n## Node storage\n").nth(1).expect("the section");
+        let section = reference.split("\n## Node storage\n").nth(1).expect("the section exists");
         let section = section.split("\n## ").next().unwrap_or_default();
         let entries: BTreeSet<&str> =
             section.lines().filter_map(|line| line.strip_prefix("### ")).collect();

@@ -309,7 +309,7 @@ mod tests {
     }
 
     fn read(format: &Format<u64>, bytes: &[u8]) -> Result<(u64, u64), StorageError> {
-        let folder = tempfile::tempdir().expect("a temporary folder");
+        let folder = tempfile::tempdir().expect("a temporary directory");
         let disk = RealDisk::new(folder.path());
         let mut file = disk.create("f").expect("a file");
         file.write_at(0, bytes).expect("a write");

@@ -164,9 +164,9 @@ mod tests {
     async fn burst_is_spread_out_in_order() {
         let all = entered(&open(RATE), 44).await;
         assert!(all.iter().map(|(number, _)| *number).eq(0..44), "{all:?}");
-        assert!(all[..4].iter().all(|(_, ms)| *ms == 0), "some go ahead: {all:?}");
+        assert!(all[..4].iter().all(|(_, ms)| *ms == 0), "the initial burst is admitted: {all:?}");
         let (_, last) = all[43];
-        assert!((400..=420).contains(&last), "then 100 a second: {all:?}");
+        assert!((400..=420).contains(&last), "then 100 per second: {all:?}");
     }
 
     #[tokio::test(start_paused = true)]

@@ -199,7 +199,7 @@ mod tests {
         let all: Vec<_> = std::iter::from_fn(|| next(&outbox)).collect();
         assert_eq!(all, ["answered 7", "answered 8", "told 1", "told 2", "last 3"]);
         outbox.take(9, Answer::unknown("x"));
-        assert_eq!(next(&outbox).as_deref(), Some("answered 9"), "a log-out is answered late");
+        assert_eq!(next(&outbox).as_deref(), Some("answered 9"), "a logout response is sent late");
     }
 
     #[test]

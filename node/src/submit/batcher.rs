@@ -246,6 +246,6 @@ mod tests {
         assert_eq!(batch_limit(1_024, 32, 1_024), BATCH_TARGET);
         assert_eq!(batch_limit(16_384, 32, 1_024), 512);
         assert_eq!(batch_limit(16_384, 1, 1_024), 1_024);
-        assert_eq!(batch_limit(1_024, 32, 100), 100, "as the operator wants");
+        assert_eq!(batch_limit(1_024, 32, 100), 100, "the operator's setting applies");
     }
 }

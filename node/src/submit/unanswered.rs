@@ -83,7 +83,7 @@ mod tests {
         assert_eq!(numbers, [0, 1, 2]);
         assert_eq!(unanswered.answered(1), Some(7));
         assert_eq!(unanswered.answered(1), None);
-        assert_eq!(unanswered.len(), 3, "the oldest one waits");
+        assert_eq!(unanswered.len(), 3, "the oldest request is still pending");
         assert_eq!(unanswered.answered(0), Some(7));
         assert_eq!(unanswered.len(), 1);
         assert_eq!(unanswered.answered(2), Some(9));
@@ -101,7 +101,7 @@ mod tests {
         assert_eq!(unanswered.overdue().await, 0);
         assert_eq!(started.elapsed(), COMMAND_DEADLINE / 2);
         assert_eq!(unanswered.answered(0), Some(1));
-        assert_eq!(unanswered.answered(0), None, "an answer that comes later is not told");
+        assert_eq!(unanswered.answered(0), None, "a late response is not delivered");
         assert_eq!(unanswered.overdue().await, 1);
         assert_eq!(started.elapsed(), COMMAND_DEADLINE);
     }

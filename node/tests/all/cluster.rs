@@ -103,7 +103,7 @@ async fn lagging_node_catches_up_by_snapshot_with_all_records() {
     }
     let records: Vec<_> = (1..=3).map(|number| records(&cluster.data(number))).collect();
     let common = records.iter().map(|(covered, _)| *covered).min().unwrap();
-    assert!(common > last.applied, "the records of the node that was away end at {common}");
+    assert!(common > last.applied, "the records of the node that was down end at {common}");
     let upto = |records: &[(u64, u32)]| {
         records.iter().filter(|(index, _)| *index <= common).copied().collect::<Vec<_>>()
     };

@@ -69,7 +69,7 @@ listen = "[::1]:0"
     assert_eq!(config.threads, Some(64));
     assert_eq!(config.source, Some("fd00::1".parse().unwrap()));
     assert_eq!(config.metrics, Some(MetricsSettings { listen: "[::1]:0".to_owned() }));
-    assert_eq!(parse(&config.to_toml()).unwrap(), config, "as it is written");
+    assert_eq!(parse(&config.to_toml()).unwrap(), config, "the configuration round-trips");
 }
 
 #[test]

@@ -47,7 +47,7 @@ fn sample_node_toml_lists_every_key_with_its_default() {
         .collect();
     assert_ne!(uncommented, sample);
     let spelt_out = NodeConfig::parse(&uncommented, path).unwrap();
-    assert_eq!(spelt_out, config, "what is commented out is what counts without it");
+    assert_eq!(spelt_out, config, "the commented-out values are the defaults");
     assert_eq!((spelt_out.limits, spelt_out.log), (Limits::default(), LogSettings::default()));
 
     let reference = read("docs/node-toml.md");
@@ -74,7 +74,7 @@ fn prometheus_rules_use_only_existing_metrics() {
         assert!(used.len() > 10, "{file}: {used:?}");
         for metric in used {
             let family = metric.strip_suffix("_bucket").unwrap_or(metric);
-            assert!(described.contains(family), "{file} asks for {metric}");
+            assert!(described.contains(family), "{file} queries {metric}");
         }
     }
 }
@@ -88,16 +88,19 @@ fn dashboards_use_only_existing_metrics() {
         let board: Value = serde_json::from_str(&text).unwrap();
         let panels = board["panels"].as_array().unwrap();
         let ids: BTreeSet<_> = panels.iter().map(|panel| panel["id"].as_u64().unwrap()).collect();
-        assert_eq!(ids.len(), panels.len(), "{file}: two panels have one id");
+        assert_eq!(ids.len(), panels.len(), "{file}: two panels share an ID");
         for panel in panels.iter().filter(|panel| panel["type"] != "row") {
             let title = &panel["title"];
             let asked = panel["targets"].as_array().unwrap();
-            assert!(!asked.is_empty(), "{title} asks for nothing");
+            assert!(!asked.is_empty(), "{title} has no query");
             for query in asked.iter().map(|target| target["expr"].as_str().unwrap()) {
-                assert!(query.contains(r#"{job="$job""#), "{title}: of one cluster: {query}");
+                assert!(
+                    query.contains(r#"{job="$job""#),
+                    "{title}: the query must select one cluster: {query}"
+                );
                 for metric in metrics(query) {
                     let family = metric.strip_suffix("_bucket").unwrap_or(metric);
-                    assert!(described.contains(family), "{title} asks for {metric}");
+                    assert!(described.contains(family), "{title} queries {metric}");
                 }
             }
         }
@@ -190,7 +193,7 @@ fn every_alert_has_severity_description_and_runbook() {
         assert!(has("expr: ") && has("summary: ") && has("description: "), "{name}");
         assert!(
             has("labels: { severity: page }") || has("labels: { severity: ticket }"),
-            "{name}: how urgent it is"
+            "{name}: a severity is required"
         );
         let runbook = rule.lines().find_map(|line| line.trim().strip_prefix("runbook: "));
         let section = runbook.and_then(|link| link.strip_prefix("docs/operations.md#"));
@@ -213,7 +216,11 @@ fn service_restarts_after_fault_but_not_after_rejection() {
     assert_eq!(setting("Restart="), "on-failure");
     let kept_down = setting("RestartPreventExitStatus=");
     let kept_down: Vec<i32> = kept_down.split(' ').map(|code| code.parse().unwrap()).collect();
-    assert_eq!(kept_down, [1, 2], "refused or ended by itself; wrong use or configuration");
+    assert_eq!(
+        kept_down,
+        [1, 2],
+        "no restart after a rejection, deliberate exit, usage error or configuration error"
+    );
     assert!(!kept_down.contains(&panics::EXIT_CODE));
     assert_eq!(setting("ExecStart="), "/usr/bin/quorumcall-node run --data /var/lib/quorumcall");
     let help = Command::new(env!("CARGO_BIN_EXE_quorumcall-node")).args(["run", "--help"]).output();

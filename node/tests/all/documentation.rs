@@ -71,8 +71,8 @@ fn node_toml_table_lists_limits_of_every_bounded_key() {
         };
         let (least, most) = row[2].split_once('–').unwrap();
         let (least, most) = (number(least), number(most));
-        assert!(is_taken(least) && is_taken(most), "{key} is from {least} to {most}");
-        assert!(least == 0 || !is_taken(least - 1), "{key} may be less than {least}");
-        assert!(!is_taken(most + 1), "{key} may be more than {most}");
+        assert!(is_taken(least) && is_taken(most), "{key} accepts {least} to {most}");
+        assert!(least == 0 || !is_taken(least - 1), "{key} accepts less than {least}");
+        assert!(!is_taken(most + 1), "{key} accepts more than {most}");
     }
 }

@@ -115,7 +115,7 @@ async fn drilled_site_neither_serves_nor_votes_until_aborted() {
 
     cluster.drill(here, gone, LONG).await;
     let cut = tokio::time::timeout(PATIENCE, watched.message()).await.unwrap();
-    assert!(cut.is_err(), "connections are cut without a word: {cut:?}");
+    assert!(cut.is_err(), "connections are dropped silently: {cut:?}");
     assert_eq!(cluster.serves(gone).await, ServingStatus::NotServing);
     let told = cluster.ask(gone, operator, &submission(ADMIN, put_skill("x"))).await;
     assert!(format!("{told:?}").contains("drill 1 is in progress"), "{told:?}");
@@ -150,7 +150,7 @@ async fn drill_of_leader_site_runs_until_its_deadline() {
     cluster.reply(here, ADMIN, put_skill("meanwhile")).await;
     let drill = cluster.is_over(here, gone).await;
     assert_eq!(drill.aborted, None);
-    let leader = drill.facts.leader.clone().expect("somebody else began to lead");
+    let leader = drill.facts.leader.clone().expect("another node became leader");
     assert_ne!(leader.node.0, gone);
     // The time between the old leader's last entry and the new one's first.
     assert!(drill.facts.stillness >= leader.gap, "{:?}", drill.facts);
@@ -166,8 +166,11 @@ async fn node_restarted_during_drill_stays_isolated() {
     cluster.stop(gone).await;
     cluster.start(gone).await;
     until("it is cut off again", || cluster.is_cut_off(gone)).await;
-    let left = cluster.node(gone).fence().standing().expect("it is up").left;
-    assert!(left < Duration::from_millis(LONG.0), "for what is left, and no longer: {left:?}");
+    let left = cluster.node(gone).fence().standing().expect("the fence is active").left;
+    assert!(
+        left < Duration::from_millis(LONG.0),
+        "the fence lasts only for the remaining time: {left:?}"
+    );
     let why = label("enough seen");
     cluster.reply(here, ADMIN, DrillCommand::Abort { drill: DrillId(1), why }).await;
     until("it takes part again", || !cluster.is_cut_off(gone)).await;

@@ -42,7 +42,7 @@ impl Cluster {
                     let command = Some(command);
                     client.steer_duty(api::SteerDutyRequest { request, reason, command }).await
                 }
-                other => panic!("no test asks for {other:?}"),
+                other => panic!("no test uses {other:?}"),
             };
             match answer.map(|answer| answer.into_inner().answer.unwrap()) {
                 Ok(Answer::Committed(done)) => {

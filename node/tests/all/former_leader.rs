@@ -67,7 +67,7 @@ async fn former_leader_cannot_commit_overwritten_entry() {
     let (overwritten, kept) = (LogId::new(first, next), LogId::new(later, next));
     append(&mut follower, first, before, Some(overwritten), Some(LogId::new(later, next + 5)))
         .await;
-    assert_eq!(committed(node).await, before, "nothing more is known to be committed");
+    assert_eq!(committed(node).await, before, "the commit index has not advanced");
 
     append(&mut follower, later, before, Some(kept), Some(kept)).await;
     until("the later entry is applied", || node.state().view().applied() == Some(kept)).await;

@@ -313,7 +313,7 @@ async fn certificate_from_signing_request_authenticates() {
     let request = SigningRequest::parse(&key.request().unwrap()).unwrap();
     let sign = |subject: &Subject| authority.sign(subject, &request, serial(5), VALID).unwrap();
     let nine = Subject::Node(NodeId(9));
-    assert_eq!(sign(&nine), sign(&nine), "wherever the key of the authority is");
+    assert_eq!(sign(&nine), sign(&nine), "the result is independent of where the CA key is");
     let nine = key.identity(sign(&nine), authority.certificate().clone()).unwrap();
     let ends = meet(client(&nine, START_MS), &node(&authority, 2), 2, START_MS).await;
     assert_eq!(ends.server.unwrap().as_str(), "node-9");
@@ -321,7 +321,7 @@ async fn certificate_from_signing_request_authenticates() {
     assert_eq!(ends.client.unwrap().as_str(), "node-9");
     let other = NewKey::generate().unwrap();
     let mixed_up = other.identity(nine.certificate().clone(), authority.certificate().clone());
-    assert!(mixed_up.is_err(), "a certificate of another key");
+    assert!(mixed_up.is_err(), "a certificate for another key is rejected");
     let node_by_trick = Subject::Client(PrincipalId::new("node-2").unwrap());
     assert!(authority.sign(&node_by_trick, &request, serial(6), VALID).is_err());
 }

@@ -139,7 +139,7 @@ async fn issuance_is_idempotent_across_nodes_and_access_follows_roles() {
     let ask = ask(&key, VERA);
     let operator = &cluster.founded.operator;
     let Issued::Elsewhere(elsewhere) = issue_as(&cluster, 1, operator, &ask).await.unwrap() else {
-        panic!("nobody has the key")
+        panic!("no node has the key")
     };
     assert!(elsewhere.key_missing && elsewhere.addresses.len() == 2, "{elsewhere:?}");
     let nobody = |node: u64| cluster.node(node).state().view().centre().holders().count() == 0;
@@ -167,7 +167,7 @@ async fn issuance_is_idempotent_across_nodes_and_access_follows_roles() {
     assert_eq!(refused.code(), Code::PermissionDenied);
     let node = self::ask(&key, "node-1");
     let Issued::Answer(answer) = issue_as(&cluster, 1, operator, &node).await.unwrap() else {
-        panic!("a certificate of a node")
+        panic!("a node certificate must be rejected")
     };
     assert!(matches!(answer.answer, Some(Wire::Refused(why)) if why.code == "node-identity"));
 }
@@ -184,7 +184,7 @@ async fn revocation_closes_streams_and_denies_access_on_all_nodes() {
     for (node, who) in [(1, &vera), (2, &vera), (3, &offline)] {
         let mut watches = WatchesClient::with_origin(cluster.channel(node, who), origin());
         let mut stream = watches.watch(api::WatchRequest::default()).await.unwrap().into_inner();
-        assert!(stream.message().await.unwrap().is_some(), "it stands");
+        assert!(stream.message().await.unwrap().is_some(), "the command is accepted");
         watching.push(stream);
     }
     let mut operators =
@@ -193,9 +193,9 @@ async fn revocation_closes_streams_and_denies_access_on_all_nodes() {
     assert!(matches!(steer(&cluster, revoke(VERA)).await, Wire::Committed(_)));
     for mut stream in watching {
         let ended = async { while let Ok(Some(_)) = stream.message().await {} };
-        tokio::time::timeout(PATIENCE, ended).await.expect("the stream is cut");
+        tokio::time::timeout(PATIENCE, ended).await.expect("the stream is closed");
     }
-    assert!(kept.message().await.unwrap().is_some(), "others are left alone");
+    assert!(kept.message().await.unwrap().is_some(), "other streams are unaffected");
     refused_everywhere(&cluster, &vera).await;
     refused_everywhere(&cluster, &offline).await;
     // A node that has not yet applied the revocation would forward the command.
@@ -260,7 +260,7 @@ async fn rotation_leaves_one_certificate_and_keeps_last_admin() {
     let page = identities.list(page).await.unwrap().into_inner();
     assert!(page.more && page.identities.len() == 1 && page.identities[0].principal == ADMIN);
     let Wire::Refused(refused) = steer(&cluster, revoke(ADMIN)).await else {
-        panic!("nobody could administer the cluster any more")
+        panic!("the cluster must keep an administrator")
     };
     assert_eq!(refused.code, "last-admin");
     look(&cluster, 1, &cluster.founded.operator).await.unwrap();

@@ -39,7 +39,7 @@ async fn joined_nodes_become_voters_and_store_ca_key() {
         let key = member.folder.join(AUTHORITY_FILE);
         until("the key is there", || key.exists()).await;
         let mode = fs::metadata(&key).unwrap().permissions().mode() & 0o777;
-        assert_eq!(mode, 0o600, "for its owner only");
+        assert_eq!(mode, 0o600, "the file is accessible only to its owner");
         // The key must not appear in the log or in a snapshot.
         let pem = String::from_utf8(fs::read(&key).unwrap()).unwrap();
         let secret = pem.lines().rev().nth(1).unwrap().as_bytes();
@@ -72,7 +72,7 @@ async fn joined_nodes_become_voters_and_store_ca_key() {
     .await;
     // Raft's metrics show membership changes shortly after they are applied.
     until("it knows all voters", || voters(&odesa.daemon).len() >= 3).await;
-    assert_eq!(voters(&odesa.daemon), [1, 2, 3], "a learner stays one");
+    assert_eq!(voters(&odesa.daemon), [1, 2, 3], "a learner remains a learner");
     for member in [lviv, dnipro, odesa] {
         member.daemon.stop().await;
     }
@@ -98,7 +98,7 @@ async fn rejected_joins_leave_no_trace() {
     let forged = token_of(id, &forged, 1, &address);
     assert!(matches!(joiner.refused(&forged).await, JoinError::OtherAuthority { .. }));
     let view_hash = || cluster.node(1).state().view().centre().state_hash();
-    assert_eq!(view_hash(), before, "nothing is in the log");
+    assert_eq!(view_hash(), before, "nothing is written to the log");
 
     let member = Joiner::new(&cluster, "lviv").await.join(&good).await;
     assert_eq!(code(&joiner.refused(&good).await), "token-used");
@@ -207,7 +207,10 @@ async fn interrupted_join_resumes_as_same_node() {
     drop(pending); // Crash before persisting the response.
     let pending = joiner.begin(&token);
     let elsewhere = Pending::begin(&joiner.folder, &token, 1, "elsewhere:1");
-    assert!(matches!(elsewhere, Err(JoinError::Folder { .. })), "the leader would not find it");
+    assert!(
+        matches!(elsewhere, Err(JoinError::Folder { .. })),
+        "the leader could not reach the node"
+    );
     let again = joiner.ask(&token, &pending).await.unwrap();
     assert_eq!((first.node, again.node), (NodeId(2), NodeId(2)));
     joiner.settle(&token, pending, &again).await;
@@ -217,7 +220,10 @@ async fn interrupted_join_resumes_as_same_node() {
     let daemon = Daemon::start(setup, joiner.acceptor).await.unwrap();
     until("it follows", || daemon.node().state().last_applied() > 0).await;
     let other = Pending::begin(&cluster.folder.path().join("all"), &token, 1, "a:1");
-    assert!(matches!(other, Err(JoinError::Folder { .. })), "a folder with something else");
+    assert!(
+        matches!(other, Err(JoinError::Folder { .. })),
+        "a directory with other contents is rejected"
+    );
     daemon.stop().await;
 }
 
@@ -268,10 +274,13 @@ async fn unanswered_join_can_restart_with_new_token() {
     let (lost, good) = (token(&cluster, 7), invite(&cluster, 8, "lviv", NodeRole::Learner).await);
     let begin = |token| Pending::begin(&joiner.folder, token, rand::random(), "lviv-1:7400");
     let asks = joiner.begin(&lost);
-    assert!(matches!(begin(&good), Err(JoinError::Folder { .. })), "the first one still asks");
+    assert!(
+        matches!(begin(&good), Err(JoinError::Folder { .. })),
+        "the first join is still in progress"
+    );
     drop(asks);
     // The address may change too, since the old one may be why there was no response.
-    drop(begin(&good).unwrap().expect("it has not joined"));
+    drop(begin(&good).unwrap().expect("the node has not joined"));
     let pending = joiner.begin(&token(&cluster, 9));
     drop(pending);
     let pending = joiner.begin(&good);
@@ -401,8 +410,8 @@ async fn keep_the_last_copy(log: &Path) {
     // The leader checks leaving nodes in order of id.
     until("the leader has passed node 1 over", || !is_there(4)).await;
     let key = cluster.data(1).join(AUTHORITY_FILE);
-    assert!(key.exists(), "nobody else has it");
-    assert!(is_there(1), "it is needed");
+    assert!(key.exists(), "the reference is unique");
+    assert!(is_there(1), "the resource is still needed");
     cluster.start(1).await;
     learner.daemon.stop().await;
 
@@ -447,7 +456,7 @@ async fn node_removed_while_down_keeps_last_ca_key_copy() {
         let back = Daemon::start(setup, acceptor).await.unwrap();
         let why = tokio::time::timeout(PATIENCE, back.node().failed()).await.unwrap();
         assert!(why.contains("was removed from the cluster"), "{why}");
-        assert_eq!(key.exists(), is_kept, "whether it is the last copy");
+        assert_eq!(key.exists(), is_kept, "the key is kept only if it is the last copy");
         stop_for_restart(back, &folder).await;
     }
 }

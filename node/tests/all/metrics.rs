@@ -92,7 +92,7 @@ async fn heard(mut stream: TcpStream) -> String {
     let mut answer = Vec::new();
     let read = tokio::time::timeout(PATIENCE, stream.read_to_end(&mut answer)).await;
     // Ignore a reset: the response has been delivered by then.
-    let _ = read.expect("a connection is ended");
+    let _ = read.expect("the connection is closed");
     String::from_utf8(answer).unwrap()
 }
 
@@ -120,7 +120,7 @@ impl Scrape {
         let head = head.to_ascii_lowercase();
         assert!(head.contains("\r\ncontent-type: application/openmetrics-text; version=1.0.0"));
         let length = head.lines().find_map(|line| line.strip_prefix("content-length: ")).unwrap();
-        assert_eq!(length.parse(), Ok(body.len()), "it is whole");
+        assert_eq!(length.parse(), Ok(body.len()), "the response is complete");
         let body = body.strip_suffix("# EOF\n").unwrap();
         let mut scrape = Self::default();
         let mut help = ("", "");
@@ -136,7 +136,7 @@ impl Scrape {
                     other => panic!("{other}"),
                 };
                 let earlier = scrape.types.insert(format!("{name}{suffix}"), kind.to_owned());
-                assert_eq!(earlier, None, "{name} is told once");
+                assert_eq!(earlier, None, "{name} is exported once");
                 assert_eq!(help.0, name, "help comes before the type");
                 scrape.families.push((format!("{name}{suffix}"), help.1.to_owned()));
             } else if !line.starts_with('#') {
@@ -155,7 +155,7 @@ impl Scrape {
     }
 
     fn value(&self, name: &str, labels: &[(&str, &str)]) -> f64 {
-        self.find(name, labels).unwrap_or_else(|| panic!("{name} {labels:?} is not told"))
+        self.find(name, labels).unwrap_or_else(|| panic!("{name} {labels:?} is not exported"))
     }
 
     fn get(&self, name: &str) -> f64 {
@@ -264,9 +264,9 @@ fn documented_alert_metrics_exist() {
         }
         seen += 1;
         let bare = word.strip_suffix("_bucket").unwrap_or(word);
-        assert!(rows.contains(bare) || word.ends_with('_'), "{word} is no metric");
+        assert!(rows.contains(bare) || word.ends_with('_'), "{word} is not a metric");
     }
-    assert!(seen > rows.len(), "rows, and what is said of them");
+    assert!(seen > rows.len(), "metrics are mentioned in the prose as well as the rows");
 }
 
 // -- Values -------------------------------------------------------------------------------------------
@@ -309,7 +309,11 @@ async fn metrics_reflect_cluster_and_node_state() {
         let agents = |state| [billing[0], ("state", state)];
         assert_eq!(scrape.value("quorumcall_queue_agents", &agents("offline")), 1.0);
         assert_eq!(scrape.value("quorumcall_queue_agents", &agents("ready")), 0.0);
-        assert_eq!(scrape.value("quorumcall_queue_offered_today", &billing), 0.0, "still waits");
+        assert_eq!(
+            scrape.value("quorumcall_queue_offered_today", &billing),
+            0.0,
+            "the contact is still waiting"
+        );
         assert!(scrape.value("quorumcall_queue_oldest_wait_seconds", &billing) < 60.0);
         let active = [("site", site), ("state", "active")];
         assert_eq!(scrape.value("quorumcall_site_state", &active), 1.0);
@@ -376,7 +380,7 @@ async fn commands_are_counted_at_receiving_node_and_leader() {
     let by_peers = |scrapes: &[Scrape]| {
         scrapes.iter().map(|scrape| answers(scrape, "peer", "refused")).sum::<f64>()
     };
-    assert_eq!(by_peers(&after) - by_peers(&before), 2.0, "two were passed on");
+    assert_eq!(by_peers(&after) - by_peers(&before), 2.0, "two commands were forwarded");
     // The batches include the bootstrap and the test's first commands.
     let batches = |scrape: &Scrape| scrape.get("quorumcall_batch_commands_count");
     assert!(after.iter().map(batches).sum::<f64>() > 0.0);
@@ -446,7 +450,7 @@ async fn idle_connections_are_limited_and_time_out() {
         stream.try_read(&mut [0]).is_err_and(|error| error.kind() == io::ErrorKind::WouldBlock)
     };
     if silent.iter().all(is_open) {
-        assert_eq!(answer, "", "there is no place for it");
+        assert_eq!(answer, "", "the connection limit is reached");
     }
     for stream in silent {
         let answer = heard(stream).await;

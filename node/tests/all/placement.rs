@@ -183,7 +183,7 @@ async fn rejected_leadership_transfer_gives_reason() {
         words.contains(&format!("node {third} is not responding")).then_some(())
     })
     .await;
-    assert_eq!(leader(&cluster).await, leads, "who was told so knows who leads");
+    assert_eq!(leader(&cluster).await, leads, "the leader matches the one reported");
     let told = |record: &AuditRecord| {
         let refused = record.refused.as_ref().map(|refused| refused.to_string());
         refused.is_some_and(|words| words.contains("is not responding"))
@@ -204,7 +204,7 @@ async fn leadership_moves_before_site_is_drained() {
     let stale = cluster.drain(third, drain(city(leads), Some(Revision(77)))).await;
     let Outcome::Refused(refused) = stale else { panic!("{stale:?}") };
     assert_eq!(refused.code, "stale-revision");
-    assert_eq!(leader(&cluster).await, leads, "a plan that is stale moves nothing");
+    assert_eq!(leader(&cluster).await, leads, "a stale plan transfers nothing");
 
     let drained = cluster.drain(third, drain(city(leads), Some(Revision(1)))).await;
     assert!(matches!(drained, Outcome::Committed(_)), "{drained:?}");

@@ -233,7 +233,7 @@ fn node_logs_metrics_address_and_serves_metrics() {
     let mut line = String::new();
     while !line.contains("\"serving metrics") {
         line.clear();
-        assert_ne!(log.read_line(&mut line).unwrap(), 0, "it ended");
+        assert_ne!(log.read_line(&mut line).unwrap(), 0, "the run ended");
     }
     // The address is a structured field, not part of the message.
     let (_, address) = line.split_once("\"address\":\"").unwrap();
@@ -246,7 +246,7 @@ fn node_logs_metrics_address_and_serves_metrics() {
     let pid = node.id().to_string();
     assert!(Command::new("kill").args(["-s", "TERM", &pid]).status().unwrap().success());
     assert_eq!(node.wait().unwrap().code(), Some(0));
-    assert!(TcpStream::connect(address).is_err(), "nobody is there any more");
+    assert!(TcpStream::connect(address).is_err(), "the listener is closed");
 }
 
 #[test]
@@ -261,7 +261,7 @@ fn node_runs_while_log_output_is_blocked() {
     let stream = loop {
         match TcpStream::connect(address) {
             Ok(stream) => break stream,
-            Err(error) => assert!(begun.elapsed() < PATIENCE, "it stands still: {error}"),
+            Err(error) => assert!(begun.elapsed() < PATIENCE, "the process has stalled: {error}"),
         }
         back_off(begun);
     };
@@ -269,7 +269,7 @@ fn node_runs_while_log_output_is_blocked() {
 
     let (mut log, mut said) = (BufReader::new(log), String::new());
     while !said.contains("the node runs") {
-        assert_ne!(log.read_line(&mut said).unwrap(), 0, "it ended: {}", said.trim());
+        assert_ne!(log.read_line(&mut said).unwrap(), 0, "the process exited: {}", said.trim());
     }
     assert!(said.contains("the node listens"), "{}", said.trim());
     let pid = node.id().to_string();
@@ -403,7 +403,7 @@ fn expired_node_certificate_is_reissued_or_self_renewed() {
     let mut log = BufReader::new(node.stderr.take().unwrap());
     let mut said = String::new();
     while !said.contains("the node listens") {
-        assert_ne!(log.read_line(&mut said).unwrap(), 0, "it ended: {said}");
+        assert_ne!(log.read_line(&mut said).unwrap(), 0, "the process exited: {said}");
     }
     assert!(said.contains("renewed the node certificate"), "{said}");
     assert!(Identity::load(&file).unwrap().check(SystemClock.now_ms()).is_ok());

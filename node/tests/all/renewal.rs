@@ -94,7 +94,11 @@ async fn voter_renews_its_own_certificate() {
     let first = ends.iter().map(|identity| identity.expires_s().unwrap()).min().unwrap();
     let daemon = cluster.running[0].as_ref().unwrap();
     answered("both are told", async || (told_s(daemon).await == first).then_some(())).await;
-    assert_eq!(on_disk(&folder).certificate(), renewed.certificate(), "it is renewed once");
+    assert_eq!(
+        on_disk(&folder).certificate(),
+        renewed.certificate(),
+        "the certificate is renewed once"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -125,7 +129,7 @@ async fn renewed_certificate_is_served_only_once_persisted() {
             }
         }
     };
-    let seen = tokio::time::timeout(PATIENCE, seen).await.expect("it is renewed");
+    let seen = tokio::time::timeout(PATIENCE, seen).await.expect("the certificate is renewed");
     assert_eq!(*on_disk(&folder).certificate(), seen);
     cluster.stop(1).await;
     cluster.start(1).await;
@@ -140,7 +144,7 @@ async fn learner_certificate_is_renewed_by_voter() {
     let pending = joiner.begin(&token);
     let joined = joiner.ask(&token, &pending).await.unwrap();
     joiner.settle(&token, pending, &joined).await;
-    assert!(is_renewed(&joiner.folder), "who joins has 90 days");
+    assert!(is_renewed(&joiner.folder), "a joining node gets a 90-day certificate");
     // Simulate the passage of two months.
     let authority = &cluster.founded.authority;
     let old = authority.issue_to_node(NodeId(2), short(), &mut rand::rng()).unwrap();
@@ -152,7 +156,7 @@ async fn learner_certificate_is_renewed_by_voter() {
     let renewed = on_disk(&joiner.folder);
     assert_eq!(renewed.node(), Some(NodeId(2)));
     assert_eq!(renewed.authority(), old.authority());
-    assert!(!joiner.folder.join(AUTHORITY_FILE).exists(), "it has no key to sign with");
+    assert!(!joiner.folder.join(AUTHORITY_FILE).exists(), "the node has no signing key");
     daemon.stop().await;
 }
 

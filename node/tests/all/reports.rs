@@ -58,7 +58,10 @@ async fn reports_match_statistics_computed_from_events() {
     ];
     assert!(counts.iter().all(|count| *count > 0), "{told:?}");
     assert!(told.hold_ms > 0 && told.wrap_up_ms > 0, "{told:?}");
-    assert!(repeats > 0 && resolved > 0, "{repeats} came again, {resolved} did not");
+    assert!(
+        repeats > 0 && resolved > 0,
+        "{repeats} repeat contacts, {resolved} resolved on first contact"
+    );
     assert!(called.calls > called.reached && called.talk_ms > 0, "{called:?}");
 
     let from_ms = played.from.0;

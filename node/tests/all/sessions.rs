@@ -110,7 +110,9 @@ struct Line<Q, M> {
 
 impl<Q, M> Line<Q, M> {
     async fn next(&mut self) -> Result<Option<M>, Status> {
-        tokio::time::timeout(PATIENCE, self.from.message()).await.expect("a message in time")
+        tokio::time::timeout(PATIENCE, self.from.message())
+            .await
+            .expect("a message arrives before the timeout")
     }
 
     /// Returns the next matching message, leaving other messages in the buffer.

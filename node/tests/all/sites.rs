@@ -164,7 +164,7 @@ async fn offers_move_elsewhere_while_leader_site_is_lost() {
         let is_end = matches!(what, acd::event::ContactEvent::OfferEnded { .. });
         contact.as_str() == "call-1" && is_end
     });
-    assert_eq!(ends.count(), 1, "the call was taken back once");
+    assert_eq!(ends.count(), 1, "the offer was withdrawn once");
     cluster.agree().await;
 }
 
@@ -194,5 +194,5 @@ async fn losing_one_node_of_site_loses_only_its_sessions() {
     let lost: Vec<_> = events.iter().filter(|e| matches!(e, Event::NodeLost { .. })).collect();
     assert_eq!(lost, [&Event::NodeLost { node: NodeId(gone) }]);
     let is_lost = |event: &&Event| matches!(event, Event::Site { state: SiteState::Lost, .. });
-    assert_eq!(events.iter().find(is_lost), None, "the city lives");
+    assert_eq!(events.iter().find(is_lost), None, "the site is not declared lost");
 }

@@ -26,7 +26,7 @@ async fn foreign_or_wrong_family_source_is_rejected_with_reason() {
     let to = listener.local_addr().unwrap().to_string();
     let words = async |source: &str| {
         let dial = TcpConnectorFrom { source: source.parse().unwrap() }.connect(&to);
-        match timeout(PATIENCE, dial).await.expect("in time") {
+        match timeout(PATIENCE, dial).await.expect("no timeout") {
             Ok(_) => panic!("connected from {source}"),
             Err(error) => error.to_string(),
         }

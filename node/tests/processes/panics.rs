@@ -21,7 +21,7 @@ fn panic_after(work: impl FnOnce()) {
     let options = RunOptions { stop_at_end_of_input: false, log_format: LogFormat::Text, log };
     let ended = run_in_foreground(&options, |_| async {
         work();
-        drop(tokio::spawn(async { panic!("a fault of the program") }));
+        drop(tokio::spawn(async { panic!("a simulated bug") }));
         tokio::time::sleep(Duration::from_secs(60)).await;
     });
     assert!(ended.is_ok());
@@ -34,7 +34,7 @@ fn panics_in_a_task() {
     panic_after(|| {
         assert!(panics::contain_panic(|| panic!("contained")).is_err());
         let own = std::thread::Builder::new().name("sled-io-1".into());
-        let own = own.spawn(|| panic!("in a thread of the index")).unwrap();
+        let own = own.spawn(|| panic!("a simulated panic in an index thread")).unwrap();
         assert!(own.join().is_err());
         tracing::info!("going on");
     });

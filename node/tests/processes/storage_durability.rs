@@ -25,12 +25,12 @@ const ROUNDS: u64 = 20;
 #[tokio::test]
 #[ignore = "run under strace by the tests beside it"]
 async fn traced() {
-    let folder = std::env::var(FOLDER).expect("run by the tests beside it");
+    let folder = std::env::var(FOLDER).expect("this helper is run by the neighbouring tests");
     let mut told = OpenOptions::new()
         .create(true)
         .append(true)
         .open(Path::new(&folder).join(TOLD))
-        .expect("a file in the folder");
+        .expect("a file in the directory");
     let mut note = |result: std::io::Result<()>| {
         // One write per line, since the tracer observes writes.
         let word: &[u8] = if result.is_ok() { b"done\n" } else { b"failed\n" };
@@ -51,7 +51,7 @@ async fn traced() {
         let entries = [entry(2 * round), entry(2 * round + 1), entry(2 * round + 2)];
         let last = entries[1].log_id;
         let appended = log.append(entries, IOFlushed::signal(tell)).await;
-        let flushed = flushed.await.expect("it is told in any case");
+        let flushed = flushed.await.expect("the result is always reported");
         note(appended.and(flushed));
         note(log.truncate_after(Some(last)).await);
         if round % 8 == 7 {
@@ -70,7 +70,7 @@ fn trace(folder: &Path, more: &[&str]) -> Option<(String, Vec<String>)> {
         .arg(&output)
         .args(["-e", "trace=write,writev,pwrite64,fdatasync,fsync,unlink,unlinkat"])
         .args(more)
-        .arg(std::env::current_exe().expect("this test"))
+        .arg(std::env::current_exe().expect("the test binary's path"))
         .args(["--exact", "storage_durability::traced", "--ignored", "--quiet"])
         .env(FOLDER, folder)
         .output();
@@ -102,7 +102,7 @@ fn calls(lines: &str) -> Vec<Call> {
     let mut calls = Vec::new();
     let mut syncing = Vec::new();
     for line in lines.lines() {
-        let (process, call) = line.split_once(' ').expect("strace -f writes the process first");
+        let (process, call) = line.split_once(' ').expect("strace -f prints the PID first");
         let call = call.trim_start();
         let of_log = call.contains("/log/r-");
         if call.starts_with("fdatasync(") && of_log {
@@ -128,7 +128,7 @@ fn calls(lines: &str) -> Vec<Call> {
 }
 
 fn folder() -> (tempfile::TempDir, PathBuf) {
-    let folder = tempfile::tempdir().expect("a temporary folder");
+    let folder = tempfile::tempdir().expect("a temporary directory");
     let path = folder.path().to_path_buf();
     (folder, path)
 }
@@ -153,8 +153,8 @@ fn writes_are_acknowledged_only_after_sync() {
             }
             Call::Told => {
                 tellings += 1;
-                assert_eq!(unsynced, 0, "told before the sync: {calls:?}");
-                assert!(syncs >= tellings, "told without a sync: {calls:?}");
+                assert_eq!(unsynced, 0, "acknowledged before the sync: {calls:?}");
+                assert!(syncs >= tellings, "acknowledged without a sync: {calls:?}");
             }
         }
     }

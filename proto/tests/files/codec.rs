@@ -16,7 +16,7 @@ fn first(
     let body = format!("\0\0\0\0{}{message}", char::from(message.len() as u8));
     let mut messages = Streaming::new_request(decoder, body, None, None);
     let first = pin!(messages.message()).poll(&mut Context::from_waker(Waker::noop()));
-    let Poll::Ready(first) = first else { panic!("all of the body is there") };
+    let Poll::Ready(first) = first else { panic!("the whole body is available") };
     first.map_err(|status| (status.code(), status.message().to_owned()))
 }
 

@@ -49,7 +49,8 @@ fn invalid_list_is_rejected_with_line_number() {
 fn answer_none_selects_empty_list() {
     assert_eq!(named(" \n"), None);
     assert_eq!(named("erased today.txt\n"), Some(PathBuf::from("erased today.txt")));
-    let empty = std::fs::read_to_string(named("none\n").expect("a file")).expect("it can be read");
+    let empty =
+        std::fs::read_to_string(named("none\n").expect("a file")).expect("the data is readable");
     assert_eq!(empty.parse(), Ok(ErasedList::default()));
 }
 

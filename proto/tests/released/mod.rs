@@ -85,7 +85,7 @@ fn field_text(message: &DescriptorProto, field: &FieldDescriptorProto) -> String
 }
 
 fn today() -> Contract {
-    let descriptors = fs::read("src/generated/descriptors.bin").expect("it is generated");
+    let descriptors = fs::read("src/generated/descriptors.bin").expect("the generated file exists");
     contract(&FileDescriptorSet::decode(&*descriptors).expect("descriptors"))
 }
 
@@ -170,5 +170,5 @@ fn released_contract_is_still_supported() {
             lost.extend(had.iter().filter(is_gone).map(|part| format!("{name}: {part}")));
         }
     }
-    assert!(lost.is_empty(), "gone or changed:\n{}", lost.join("\n"));
+    assert!(lost.is_empty(), "removed or changed:\n{}", lost.join("\n"));
 }

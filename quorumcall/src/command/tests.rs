@@ -36,7 +36,8 @@ fn console_knows_shell_only_commands() {
 #[test]
 fn node_noun_has_operator_and_daemon_subcommands() {
     let words = |line: &str| line.split(' ').map(OsString::from).collect::<Vec<_>>();
-    let own = daemon_arguments(&words("quorumcall node run --data d")).expect("the daemon's");
+    let own = daemon_arguments(&words("quorumcall node run --data d"))
+        .expect("the arguments are for the daemon");
     assert_eq!(own, ["quorumcall node", "run", "--data", "d"]);
     assert_eq!(daemon_arguments(&words("quorumcall node list")), None);
     assert_eq!(daemon_arguments(&words("quorumcall site run")), None);
@@ -46,7 +47,7 @@ fn node_noun_has_operator_and_daemon_subcommands() {
         assert!(help.contains(&format!("\n  {verb} ")), "{verb}: {help}");
     }
     let at = |verb: &str| help.find(&format!("\n  {verb} ")).expect("a verb");
-    assert!(at("keep") < at("init"), "those that ask a cluster come first: {help}");
+    assert!(at("keep") < at("init"), "cluster commands are listed first: {help}");
 }
 
 #[test]

@@ -12,7 +12,7 @@ use crate::world::{address, until_listens};
 
 fn bench(args: &[&str]) -> Output {
     let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
-    command.arg("bench").args(args).output().expect("the program starts")
+    command.arg("bench").args(args).output().expect("the binary starts")
 }
 
 fn text(bytes: &[u8]) -> &str {
@@ -115,7 +115,7 @@ impl Left {
         let mut run = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
         run.args(["node", "run", "--data"]).arg(folder.join("cluster/node-1"));
         run.arg("--stop-at-end-of-input").stdin(Stdio::piped()).stderr(Stdio::null());
-        let node = run.spawn().expect("the program starts");
+        let node = run.spawn().expect("the binary starts");
         Self { node, folder: folder.to_owned() }
     }
 }
@@ -147,7 +147,7 @@ fn existing_cluster_accepts_bench_but_not_replay() {
     let log = test_support::file(env!("CARGO_TARGET_TMPDIR"), "bench-left.tsv", log);
     let mut replay = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
     replay.arg("replay").arg(&log).args(["--cities", "kyiv", "--identity", &identity]);
-    let output = replay.output().expect("the program starts");
+    let output = replay.output().expect("the binary starts");
     let stderr = text(&output.stderr);
     assert_eq!(output.status.code(), Some(1), "{stderr}");
     assert!(stderr.contains("error E-NOT-FOR-REPLAY: "), "{stderr}");

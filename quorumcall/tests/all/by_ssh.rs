@@ -26,7 +26,7 @@ use sshd::{HASTY, Sshd, obstacle};
 /// Registers another operator key with a shorter validity than the CLI's minimum of one day.
 fn admit_for(world: &World, key: &str, time: Millis) {
     let words: Vec<_> = key.split_whitespace().take(2).collect();
-    let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("it is after 1970");
+    let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("the clock is after 1970");
     let command = Command::Identity(IdentityCommand::PutSshKey {
         principal: PrincipalId::new("operator").expect("a slug"),
         key: PublicKey::new(&words.join(" ")).expect("a key"),
@@ -37,7 +37,7 @@ fn admit_for(world: &World, key: &str, time: Millis) {
     runtime.block_on(async {
         let identity = Identity::load(&world.identity).expect("an identity");
         let client = Client::new(&identity, &[], PATIENCE).expect("a way");
-        client.administer(&command, Some("a guest")).await.expect("it is carried out");
+        client.administer(&command, Some("a guest")).await.expect("the command is applied");
     });
 }
 
@@ -50,13 +50,17 @@ fn key_logs_in_as_owner_without_shell() {
     let mut world = World::found("ssh");
     let sshd = Sshd::start(&world);
     let status = ["cluster", "status", "-o", "json"];
-    assert_eq!(sshd.ssh("olena", &status).status.code(), Some(255), "nobody knows the key");
+    assert_eq!(sshd.ssh("olena", &status).status.code(), Some(255), "the key is unknown");
 
     sshd.admit(&world, "operator", "olena");
     let came = sshd.ssh("olena", &status);
     assert_eq!(came.status.code(), Some(0), "{}\n{}", text(&came.stderr), sshd.log());
     assert_eq!(json(text(&came.stdout))["leader"], 1);
-    assert_eq!(sshd.ssh("other", &status).status.code(), Some(255), "a key of nobody");
+    assert_eq!(
+        sshd.ssh("other", &status).status.code(),
+        Some(255),
+        "an unassigned key is rejected"
+    );
 
     // Commands run as the user and return exit codes; the audit log records their origin.
     let close = sshd.ssh("olena", &["queue", "show", "billing"]);
@@ -81,7 +85,11 @@ fn key_logs_in_as_owner_without_shell() {
     let through = sshd.ssh_with("olena", &["-W", &port], &[]);
     assert!(!text(&through.stdout).contains("SSH-2.0"), "{:?}", text(&through.stdout));
     let back = ["-o", "ExitOnForwardFailure=yes", "-R", &format!("0:{port}")];
-    assert_eq!(sshd.ssh_with("olena", &back, &status).status.code(), Some(255), "nor back");
+    assert_eq!(
+        sshd.ssh_with("olena", &back, &status).status.code(),
+        Some(255),
+        "remote forwarding is rejected too"
+    );
     let files = sshd.ssh_with("olena", &["-s"], &["sftp"]);
     assert_eq!(files.status.code(), Some(2), "{}", text(&files.stderr));
 
@@ -124,9 +132,13 @@ fn key_logs_in_as_owner_without_shell() {
         .until_so("an answer", |text| !text.contains("NO RESPONSE") && !text.contains("NO QUORUM"));
     let open = json(&world.must(&["identity", "list", "-o", "json"]));
     let open = &open["identities"][0]["sessions"];
-    assert_eq!(open.as_array().map(Vec::len), Some(1), "commands have signed out: {open}");
+    assert_eq!(open.as_array().map(Vec::len), Some(1), "finished commands have signed out: {open}");
     world.must(&["identity", "ssh-key", "revoke", sshd.public("olena").trim()]);
-    assert_eq!(sshd.ssh("olena", &status).status.code(), Some(255), "revoked a moment ago");
+    assert_eq!(
+        sshd.ssh("olena", &status).status.code(),
+        Some(255),
+        "a just-revoked key is rejected"
+    );
     console.until(&["log in again"]);
     assert!(!console.ended());
 
@@ -148,7 +160,7 @@ fn key_logs_in_as_owner_without_shell() {
     }
     let begun = Instant::now();
     while sshd.ssh("guest", &status).status.code() != Some(255) {
-        assert!(begun.elapsed() < PATIENCE, "the key has no end");
+        assert!(begun.elapsed() < PATIENCE, "the key did not expire");
         test_support::back_off(begun);
     }
 

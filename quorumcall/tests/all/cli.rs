@@ -23,7 +23,7 @@ fn file(name: &str, content: impl AsRef<[u8]>) -> PathBuf {
 }
 
 fn replay(file: &PathBuf, args: &[&str]) -> Output {
-    quorumcall().arg("replay").arg(file).args(args).output().expect("the program starts")
+    quorumcall().arg("replay").arg(file).args(args).output().expect("the binary starts")
 }
 
 fn quorumcall() -> Command {
@@ -69,7 +69,7 @@ fn replay_reads_all_asterisk_queue_log_files() {
     let files = [file("queue_log", new), file("queue_log.1", old)];
     let replay = |args: &[&str]| {
         let mut command = quorumcall();
-        command.arg("replay").args(&files).args(args).output().expect("the program starts")
+        command.arg("replay").args(&files).args(args).output().expect("the binary starts")
     };
     let output = replay(&["--local", "-o", "json"]);
     assert_eq!(output.status.code(), Some(0), "{}", text(&output.stderr));
@@ -100,7 +100,7 @@ fn replay_is_deterministic() {
     assert_eq!((&replayed["lost"], &replayed["double_offered"]), (&0.into(), &0.into()));
     assert_eq!(replay(&path, &["--local", "-o", "json"]).stdout, output.stdout);
 
-    let asked = replayed["longest_waits"][0]["contact"].as_str().expect("an id");
+    let asked = replayed["longest_waits"][0]["contact"].as_str().expect("a valid ID");
     let output = replay(&path, &["--local", "--explain", asked]);
     assert!(text(&output.stdout).contains("routing reason"), "{}", text(&output.stdout));
 }
@@ -157,7 +157,7 @@ fn usage_error_exits_2_and_help_exits_0() {
     for (args, exit) in
         [(&["replay"][..], 2), (&[], 2), (&["replay", "f", "--speed", "0"], 2), (&["--help"], 0)]
     {
-        let output = quorumcall().args(args).output().expect("the program starts");
+        let output = quorumcall().args(args).output().expect("the binary starts");
         assert_eq!(output.status.code(), Some(exit), "{args:?}");
         assert_eq!(output.stdout.is_empty(), exit != 0, "{args:?}");
     }
@@ -170,7 +170,7 @@ fn broken_pipe_is_not_an_error() {
     drop(reader);
     let mut command = quorumcall();
     command.arg("replay").arg(log).arg("--print-centre").stdout(writer).stderr(Stdio::piped());
-    let output = command.output().expect("the program starts");
+    let output = command.output().expect("the binary starts");
     assert_eq!(output.status.code(), Some(0));
     assert_eq!(text(&output.stderr), "");
 }
@@ -184,7 +184,7 @@ fn gateway_exits_on_startup_failure_with_unread_stderr() {
     let (_reader, unread) = test_support::unread();
     let mut command = quorumcall();
     command.args(["gateway", "run"]).current_dir(folder.path()).stderr(unread);
-    assert_eq!(command.status().expect("the program starts").code(), Some(2));
+    assert_eq!(command.status().expect("the binary starts").code(), Some(2));
 }
 
 /// Writes an identity into `folder` for a cluster whose only node is not running.
@@ -210,7 +210,7 @@ fn context_selects_cluster_by_name() {
         for name in ["XDG_CONFIG_HOME", "QUORUMCALL_IDENTITY", "QUORUMCALL_CONTEXT"] {
             command.env_remove(name);
         }
-        command.envs(variable).output().expect("the program starts")
+        command.envs(variable).output().expect("the binary starts")
     };
     let ask = ["queue", "list", "--timeout", "200ms"];
     let told = |output: &Output, code: &str| {
@@ -257,7 +257,7 @@ fn piped_output_defaults_to_english() {
         for name in ["XDG_CONFIG_HOME", "QUORUMCALL_IDENTITY", "QUORUMCALL_CONTEXT"] {
             command.env_remove(name);
         }
-        let output = command.output().expect("the program starts");
+        let output = command.output().expect("the binary starts");
         let stderr = text(&output.stderr);
         assert!(stderr.starts_with(&format!("{begins}E-IDENTITY-MISSING: ")), "{args:?}: {stderr}");
     }
@@ -274,7 +274,7 @@ fn usage_errors_honour_lang_option() {
         ("queue lits", "error: unrecognized subcommand 'lits'\n"),
     ] {
         let output = quorumcall().args(line.split(' ')).env("LC_ALL", "uk_UA.UTF-8").output();
-        let output = output.expect("the program starts");
+        let output = output.expect("the binary starts");
         assert_eq!(output.status.code(), Some(2), "{line}");
         let stderr = text(&output.stderr);
         assert!(stderr.starts_with(begins), "{line}: {stderr}");
@@ -293,7 +293,7 @@ fn daemon_output_is_localised_under_both_binary_names() {
                 command.arg("node");
             }
             command.args(line.split(' ')).current_dir(folder.path()).env("LC_ALL", "uk_UA.UTF-8");
-            command.output().expect("the program starts")
+            command.output().expect("the binary starts")
         };
         let init = "init --cluster Test --site kyiv --listen 127.0.0.1:7400 --lang uk --data";
         let init = run(&format!("{init} {data}"));
@@ -331,16 +331,16 @@ fn watch_reports_errors_and_exits_on_ctrl_c() {
     let mut command = quorumcall();
     command.args(["queue", "list", "--timeout", "100ms", "--identity"]).arg(identity);
     command.arg("--watch=250ms").stdout(Stdio::piped()).stderr(Stdio::piped());
-    let mut watching = command.spawn().expect("the program starts");
+    let mut watching = command.spawn().expect("the binary starts");
     let stderr = BufReader::new(watching.stderr.take().expect("piped"));
     let mut errors = stderr.lines().map_while(Result::ok);
     for _ in 0..2 {
-        let told = errors.find(|line| line.contains("error E-")).expect("it goes on");
+        let told = errors.find(|line| line.contains("error E-")).expect("the operation continues");
         assert!(told.contains("Z: error E-UNAVAILABLE"), "{told}");
     }
     let pid = Pid::from_child(&watching);
-    kill_process(pid, Signal::INT).expect("it runs");
-    assert_eq!(watching.wait().expect("it ends").code(), Some(0));
+    kill_process(pid, Signal::INT).expect("the process is running");
+    assert_eq!(watching.wait().expect("the stream ends").code(), Some(0));
 }
 
 #[test]
@@ -350,7 +350,7 @@ fn watch_requires_read_only_command() {
         (&["context", "list", "--watch"], "only with commands that query a cluster"),
         (&["queue", "list", "--watch=1ms"], "between 250ms and 1h"),
     ] {
-        let output = quorumcall().args(args).output().expect("the program starts");
+        let output = quorumcall().args(args).output().expect("the binary starts");
         assert_eq!(output.status.code(), Some(2), "{args:?}");
         assert!(text(&output.stderr).contains(part), "{}", text(&output.stderr));
     }

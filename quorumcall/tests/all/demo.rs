@@ -30,7 +30,7 @@ const FEW: [&str; 4] = ["--profile", "wan", "--agents", "20"];
 
 fn demo(args: &[&str]) -> Output {
     let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
-    command.arg("demo").args(args).output().expect("the program starts")
+    command.arg("demo").args(args).output().expect("the binary starts")
 }
 
 fn text(bytes: &[u8]) -> &str {
@@ -78,8 +78,8 @@ fn take_a_call(address: &str) {
     let begun = Instant::now();
     loop {
         let mut line = String::new();
-        assert_ne!(page.body.read_line(&mut line).expect("events"), 0, "the stream is over");
-        assert!(begun.elapsed() < PATIENCE, "nobody called");
+        assert_ne!(page.body.read_line(&mut line).expect("events"), 0, "the stream ended");
+        assert!(begun.elapsed() < PATIENCE, "no call arrived");
         let Some(data) = line.strip_prefix("data: ") else { continue };
         let state: Value = serde_json::from_str(data).expect("JSON");
         let offer = &state["contacts"][0];
@@ -104,17 +104,17 @@ fn site_failover_neither_loses_nor_duplicates_offers() {
     command.args(["demo", "--headless", "--seed", "7", "-o", "json", "--data"]).arg(&folder);
     command.args(FEW).args(["--kill", "leader@3s", "--restore", "leader@9s", "--duration", "5m"]);
     let demo = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
-    let mut demo = demo.expect("the program starts");
+    let mut demo = demo.expect("the binary starts");
     let mut stderr = BufReader::new(demo.stderr.take().expect("a pipe"));
     // Send Ctrl-C once failover and return are complete, rather than waiting out the duration.
     let mut said = String::new();
     while !["routing resumed after", "is in service"].iter().all(|words| said.contains(words)) {
         let read = stderr.read_line(&mut said).expect("UTF-8");
-        assert!(read > 0, "it ended by itself: {said}");
+        assert!(read > 0, "the process exited unexpectedly: {said}");
     }
-    kill_process(Pid::from_child(&demo), Signal::INT).expect("it runs");
+    kill_process(Pid::from_child(&demo), Signal::INT).expect("the process is running");
     stderr.read_to_string(&mut said).expect("UTF-8");
-    let output = demo.wait_with_output().expect("it ends");
+    let output = demo.wait_with_output().expect("the stream ends");
     assert_eq!(output.status.code(), Some(0), "{said}");
     let pages = ["\nTake calls in a browser", "\nWallboard"];
     let pages = pages.map(|page| format!("{page}: http://127.0.0.1:"));
@@ -141,14 +141,14 @@ fn site_failover_neither_loses_nor_duplicates_offers() {
     assert!(report["raft"]["last_applied"].as_u64() > Some(0));
 
     let sites: Vec<_> = report["sites"].as_array().expect("a list").iter().collect();
-    let ids: Vec<_> = sites.iter().map(|site| site["id"].as_str().expect("an id")).collect();
+    let ids: Vec<_> = sites.iter().map(|site| site["id"].as_str().expect("a valid ID")).collect();
     assert_eq!(ids, ["kyiv", "lviv", "dnipro"]);
     let nodes: u64 = sites.iter().filter_map(|site| site["nodes"].as_u64()).sum();
-    assert_eq!(nodes, 5, "all of them run again");
+    assert_eq!(nodes, 5, "all nodes are running again");
     let level = &report["service_level"];
     assert_eq!((&level["target_s"], &level["target_pct"]), (&5.0.into(), &80.into()));
 
-    assert_eq!(nodes_in(&folder), 0, "everything is ended");
+    assert_eq!(nodes_in(&folder), 0, "all processes have stopped");
     assert!(folder.join("node-1.log").exists() && folder.join("cluster/node-1").exists());
     std::fs::remove_dir_all(folder).expect("ours");
 }
@@ -160,7 +160,7 @@ fn manually_killed_node_fails_over_and_the_demo_continues() {
     let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
     command.args(["demo", "--headless", "--duration", "5m", "-o", "json", "--data"]).arg(&folder);
     let demo = command.args(FEW).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
-    let mut demo = demo.expect("the program starts");
+    let mut demo = demo.expect("the binary starts");
     let mut stderr = BufReader::new(demo.stderr.take().expect("a pipe"));
     let mut log = String::new();
     let mut wait_for = |words: &str| {
@@ -172,12 +172,12 @@ fn manually_killed_node_fails_over_and_the_demo_continues() {
     let operator = Operator::at(folder.join("cluster/operator.identity"));
     let status = operator.until(&["cluster", "status"], |json| json["leader"].is_u64());
     let leader = node_processes(&folder.join(format!("cluster/node-{}", status["leader"])));
-    kill_process(leader[0], Signal::KILL).expect("it runs");
+    kill_process(leader[0], Signal::KILL).expect("the process is running");
     wait_for("was stopped externally");
     wait_for("restarting node");
-    kill_process(Pid::from_child(&demo), Signal::INT).expect("it runs");
+    kill_process(Pid::from_child(&demo), Signal::INT).expect("the process is running");
     stderr.read_to_string(&mut log).expect("UTF-8");
-    let output = demo.wait_with_output().expect("it ends");
+    let output = demo.wait_with_output().expect("the stream ends");
     assert_eq!(output.status.code(), Some(0), "{log}");
     let report: Value = serde_json::from_slice(&output.stdout).expect("JSON");
     assert_eq!(report["contacts"]["lost"], 0);
@@ -237,7 +237,7 @@ fn events(identity: &Path) -> Vec<api::PastEvent> {
         let client = Client::new(&identity, &[], PATIENCE).expect("a way");
         let mut events = Vec::new();
         loop {
-            let page = client.events(&request).await.expect("nodes keep events");
+            let page = client.events(&request).await.expect("nodes retain events");
             events.extend(page.events);
             request.before = page.next;
             if request.before.is_none() {
@@ -297,8 +297,9 @@ fn interactive_demo_covers_call_site_loss_and_partition() {
         let count = after.split_whitespace().next().and_then(|count| count.parse::<usize>().ok());
         count >= Some(10)
     });
-    let (_, address) = screen.split_once("Take calls in a browser: http://").expect("an address");
-    let address = address.split_whitespace().next().expect("an address");
+    let (_, address) =
+        screen.split_once("Take calls in a browser: http://").expect("a valid address");
+    let address = address.split_whitespace().next().expect("a valid address");
     pages::demo::take_a_call(&folder, address);
     // An HTTP client does the same, or continues that call.
     take_a_call(address);
@@ -341,7 +342,7 @@ fn interactive_demo_covers_call_site_loss_and_partition() {
     assert!(number_before(&told, " ms, and later merged ") > Some(0), "{told}");
     assert!(number_before(&told, " finished and ") > Some(0), "{told}");
     assert!(pane.ended(), "something was lost or offered twice, or the nodes differ");
-    assert_eq!(nodes_in(&folder), 0, "everything is ended");
+    assert_eq!(nodes_in(&folder), 0, "all processes have stopped");
     std::fs::remove_dir_all(folder).expect("ours");
 }
 

@@ -41,7 +41,7 @@ fn sample_centre_applies_idempotently() {
     assert_eq!(file.sites.len(), 3);
     for queue in &file.queues {
         let is_served = file.agents.iter().any(|agent| agent.queues.contains_key(&queue.id));
-        assert!(is_served, "nobody serves {:?}", queue.id);
+        assert!(is_served, "no route serves {:?}", queue.id);
     }
 }
 

@@ -54,8 +54,10 @@ async fn serve_alone(connector: &Identity, near: &str) {
     let begun = Instant::now();
     let epoch = loop {
         match cluster.begin_island(near, None).await {
-            Ok(status) => break status.island.expect("it is named").epoch,
-            Err(error) => assert!(begun.elapsed() < PATIENCE, "it hears the others: {error}"),
+            Ok(status) => break status.island.expect("the field is set").epoch,
+            Err(error) => {
+                assert!(begun.elapsed() < PATIENCE, "the node still reaches its peers: {error}")
+            }
         }
         sleep(ASK_AGAIN).await;
     };
@@ -78,7 +80,7 @@ async fn serve_alone(connector: &Identity, near: &str) {
         ended.is_ok_and(|status| status.state() == State::GivenBack)
     };
     while !is_given_back().await {
-        assert!(begun.elapsed() < PATIENCE, "it is not handed back");
+        assert!(begun.elapsed() < PATIENCE, "the island was not merged");
         sleep(ASK_AGAIN).await;
     }
     front_end.go_over(endpoints(&cluster));
@@ -115,7 +117,7 @@ async fn must(front_end: &mut Ingress, command: Command) {
     front_end.ask(command).expect("room");
     loop {
         if let IngressNews::Answered { result, .. } = next(front_end).await {
-            result.expect("it is done");
+            result.expect("the operation succeeds");
             return;
         }
     }
@@ -140,11 +142,11 @@ fn leader_site_drill_ends_after_terminal_is_killed() {
         .command(&[&RUN[..], &["--site", city], &HOW].concat())
         .stdout(Stdio::null())
         .spawn()
-        .expect("the program starts");
+        .expect("the binary starts");
     let terminal = RefCell::new(terminal);
     let running = operator.until(&["cluster", "status"], |json| {
-        let ended = terminal.borrow_mut().try_wait().expect("it can be asked");
-        assert!(ended.is_none(), "it refused: {ended:?}");
+        let ended = terminal.borrow_mut().try_wait().expect("the process status is available");
+        assert!(ended.is_none(), "the command was rejected: {ended:?}");
         json["drill"].is_object()
     });
     // Not earlier: a stall of the cluster would allow an island that is no part of the drill.
@@ -157,8 +159,8 @@ fn leader_site_drill_ends_after_terminal_is_killed() {
     operator.until_answered(&["cluster", "status"], |told| {
         text(&told.stdout).contains("DRILL 1 IN PROGRESS")
     });
-    terminal.kill().expect("it runs");
-    terminal.wait().expect("it ends");
+    terminal.kill().expect("the process is running");
+    terminal.wait().expect("the stream ends");
 
     let over = operator.until(&["drill", "show", "1"], |json| json["drill"]["phase"] == "over");
     let drill = &over["drill"];

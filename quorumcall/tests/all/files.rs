@@ -146,7 +146,7 @@ fn passphrase_on_paper_opens_new_and_released_backups() {
 /// The value of `quorumcall_backup_last_timestamp_seconds`.
 fn last_backup_s(metrics: &str) -> u64 {
     until_listens(metrics);
-    let mut stream = TcpStream::connect(metrics).expect("it listens");
+    let mut stream = TcpStream::connect(metrics).expect("a listen address");
     let request = b"GET /metrics HTTP/1.1\r\nHost: node\r\nConnection: close\r\n\r\n";
     stream.write_all(request).expect("a request");
     let page = std::io::read_to_string(stream).expect("a response");
@@ -263,7 +263,7 @@ fn reads_of_customer_data_are_audited_without_search_terms() {
     // An administrator can recompute a hash with the key on the list of erased customers.
     let list: proto::erased::ErasedList =
         world.must(&["customer", "erased"]).parse().expect("a list");
-    let hash = proto::erased::hashed(list.key.expect("the first search set it"), CUSTOMER);
+    let hash = proto::erased::hashed(list.key.expect("the first search set the key"), CUSTOMER);
     assert_eq!(reads[0]["filter"], json!([format!("customer={hash:032x}")]));
 
     gateway.ask(lobby.trim(), "GET /v1/queues", "", "");

@@ -26,7 +26,7 @@ fn bootstrapped_cluster_survives_node_replacement_and_site_loss() {
         status["nodes"].as_array().is_some_and(|nodes| nodes.len() == 2)
             && status["nodes"][1]["state"] == "following"
     });
-    assert_eq!(two["nodes"][1]["role"], "learner", "two voters bear no more than one");
+    assert_eq!(two["nodes"][1]["role"], "learner", "two voters tolerate no more failures than one");
     assert_eq!(two["survival"]["automatic"], false);
     let why = two["survival"]["why"].as_str().expect("words");
     assert!(why.contains("all voters are at kyiv") && why.contains("a witness"), "{why}");
@@ -68,20 +68,20 @@ fn bootstrapped_cluster_survives_node_replacement_and_site_loss() {
         voters(status) == [1, 3] && status["nodes"].as_array().is_some_and(|all| all.len() == 3)
     });
     assert_eq!(replaced["nodes"][2]["role"], "witness");
-    assert_eq!(replaced["survival"]["automatic"], true, "two cities and a third place");
-    let (_, mut old) = world
-        .nodes
-        .remove(world.nodes.iter().position(|(name, _)| name == "lviv").expect("it runs"));
+    assert_eq!(replaced["survival"]["automatic"], true, "two sites and a witness");
+    let (_, mut old) = world.nodes.remove(
+        world.nodes.iter().position(|(name, _)| name == "lviv").expect("the process is running"),
+    );
     let begun = Instant::now();
     let ended = loop {
-        if let Some(ended) = old.try_wait().expect("it is ours") {
+        if let Some(ended) = old.try_wait().expect("the test owns the resource") {
             break ended;
         }
-        assert!(begun.elapsed() < PATIENCE, "it goes on");
+        assert!(begun.elapsed() < PATIENCE, "the operation continues");
         std::thread::sleep(Duration::from_millis(200));
     };
     assert_eq!(ended.code(), Some(1));
-    assert!(!world.data("lviv").join("authority.pem").exists(), "it keeps no key");
+    assert!(!world.data("lviv").join("authority.pem").exists(), "the node stores no CA key");
 
     let trail = json(&world.must(&["audit", "list", "-o", "json"]));
     let acts = trail["acts"].as_array().expect("acts").iter();

@@ -67,7 +67,7 @@ impl Shell {
     fn open(folder: &Path) -> Self {
         let program = Path::new(env!("CARGO_BIN_EXE_quorumcall"));
         let programs = program.parent().expect("a folder").display();
-        let path = format!("{programs}:{}", env::var("PATH").expect("there are programs"));
+        let path = format!("{programs}:{}", env::var("PATH").expect("PATH is set"));
         let errors = folder.join("errors");
         let mut bash = Command::new("bash")
             .args(["-euo", "pipefail"])
@@ -81,7 +81,7 @@ impl Shell {
             .process_group(0)
             .spawn()
             .expect("bash");
-        let says = BufReader::new(bash.stdout.take().expect("it is piped"));
+        let says = BufReader::new(bash.stdout.take().expect("the stream is piped"));
         let mut shell = Self { bash, says, errors };
         shell.run(&format!("trap \"echo; echo '{FAILED}'\" EXIT"));
         shell
@@ -89,9 +89,10 @@ impl Shell {
 
     /// Runs `commands` and returns their output.
     fn run(&mut self, commands: &str) -> String {
-        let mut typed = self.bash.stdin.as_ref().expect("it is piped");
+        let mut typed = self.bash.stdin.as_ref().expect("the stream is piped");
         // Redirect stdin so that the commands cannot consume later input.
-        writeln!(typed, "{{\n{commands}\n}} </dev/null\necho\necho '{END}'").expect("it reads");
+        writeln!(typed, "{{\n{commands}\n}} </dev/null\necho\necho '{END}'")
+            .expect("the peer is reading");
         let mut said = String::new();
         loop {
             let mut line = String::new();
@@ -147,7 +148,7 @@ impl Guide {
 fn until(what: &str, mut is_so: impl FnMut() -> bool) {
     let begun = Instant::now();
     while !is_so() {
-        assert!(begun.elapsed() < PATIENCE, "never: {what}");
+        assert!(begun.elapsed() < PATIENCE, "timed out: {what}");
         test_support::back_off(begun);
     }
 }
@@ -226,11 +227,11 @@ fn http_and_web_app_guides_work_as_documented() {
 
     let said = shell.run(&put_in(programs.block("umask 077")));
     assert!(said.contains("crm accepted the test event"), "{said}");
-    let delivery = deliveries.recv_timeout(PATIENCE).expect("it is sent");
+    let delivery = deliveries.recv_timeout(PATIENCE).expect("the send succeeds");
     fs::write(folder.join("headers"), json!(delivery.headers).to_string()).expect("writable");
     fs::write(folder.join("body"), &delivery.body).expect("writable");
     let (_, code) = PROGRAMS.split_once("```python\n").expect("a program");
-    let (code, _) = code.split_once("```").expect("its end");
+    let (code, _) = code.split_once("```").expect("the block is terminated");
     let is_genuine =
         "print(is_genuine(open('webhook.secret').read(), json.load(open('headers')), body))";
     let said = shell.run(&format!(
@@ -243,14 +244,19 @@ fn http_and_web_app_guides_work_as_documented() {
     assert!(said.contains(r#""secret":"whsec_"#), "{said}");
 
     let keys = programs.block("quorumcall identity key add crm --name \"import at night\"");
-    let (add, revoke) = keys.split_once("quorumcall identity key revoke").expect("it is revoked");
-    assert!(shell.run(add).contains("import at night"), "it is listed");
+    let (add, revoke) =
+        keys.split_once("quorumcall identity key revoke").expect("the guide revokes the key");
+    assert!(shell.run(add).contains("import at night"), "the item is listed");
     let listed = parsed(&shell.run("quorumcall identity key list -o json"));
     let mut listed = listed["keys"].as_array().expect("keys").iter();
-    let night = listed.find(|key| key["name"] == "import at night").expect("it is there");
-    let id = night["id"].as_str().expect("an id");
+    let night = listed.find(|key| key["name"] == "import at night").expect("the entry exists");
+    let id = night["id"].as_str().expect("a valid ID");
     shell.run(&format!("quorumcall identity key revoke {}", revoke.replace("5f2b01c47a9e", id)));
-    assert_eq!((programs.blocks, programs.lines), (Vec::new(), Vec::new()), "all were run");
+    assert_eq!(
+        (programs.blocks, programs.lines),
+        (Vec::new(), Vec::new()),
+        "all examples were run"
+    );
 
     let mut guide = Guide::of(PAGES);
     let link = shell.run(guide.block("quorumcall identity invite anna"));
@@ -268,5 +274,5 @@ fn http_and_web_app_guides_work_as_documented() {
     for systemd in ["quorumcall identity issue web-kyiv", "chown quorumcall-gateway"] {
         guide.block(systemd);
     }
-    assert_eq!((guide.blocks, guide.lines), (Vec::new(), Vec::new()), "all were run");
+    assert_eq!((guide.blocks, guide.lines), (Vec::new(), Vec::new()), "all examples were run");
 }

@@ -115,13 +115,13 @@ pub struct Answer {
 
 /// Sends a request and reads the response head.
 pub fn send(address: &str, request: &str, headers: &str, body: &str) -> Answer {
-    let mut stream = TcpStream::connect(address).expect("it listens");
+    let mut stream = TcpStream::connect(address).expect("a listen address");
     stream.set_read_timeout(Some(PATIENCE)).expect("a time");
     let length = body.len();
     let head = format!(
         "{request} HTTP/1.1\r\nHost: here\r\nConnection: close\r\nContent-Length: {length}\r\n{headers}\r\n"
     );
-    stream.write_all(format!("{head}{body}").as_bytes()).expect("it reads");
+    stream.write_all(format!("{head}{body}").as_bytes()).expect("the peer is reading");
     let mut body = BufReader::new(stream);
     let mut lines = Vec::new();
     loop {
@@ -205,7 +205,7 @@ impl Gateway {
             .stdout(Stdio::null())
             .stderr(log)
             .spawn()
-            .expect("it starts");
+            .expect("the process starts");
         until_listens(address);
         Self { process, address: address.to_owned(), pages: format!("http://{address}") }
     }
@@ -219,8 +219,9 @@ impl Gateway {
 /// Bootstraps a cluster with the guide's centre file plus `more`.
 fn found(name: &str, more: &str) -> World {
     let world = World::found(name);
-    let (_, centre) = GUIDE.split_once("cat >first.toml <<'END'\n").expect("the guide has it");
-    let (centre, _) = centre.split_once("\nEND\n").expect("the guide has it");
+    let (_, centre) =
+        GUIDE.split_once("cat >first.toml <<'END'\n").expect("the guide contains the example");
+    let (centre, _) = centre.split_once("\nEND\n").expect("the guide contains the example");
     let file = world.data("first.toml");
     fs::write(&file, format!("{centre}\n{more}")).expect("writable");
     let file = file.display().to_string();
@@ -266,8 +267,11 @@ fn gateway_rejects_unknown_site() {
         &format!("identity = \"gateway.identity\"\nsite = \"kiev\"\n[http]\nlisten = \"{listen}\""),
     );
     let mut gateway = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
-    let ended =
-        gateway.args(["gateway", "run", "--config"]).arg(config).output().expect("it starts");
+    let ended = gateway
+        .args(["gateway", "run", "--config"])
+        .arg(config)
+        .output()
+        .expect("the process starts");
     let said = String::from_utf8_lossy(&ended.stderr);
     assert_eq!(ended.status.code(), Some(2), "{said}");
     assert!(said.contains("site kiev does not exist") && said.contains("kyiv"), "{said}");
@@ -289,11 +293,11 @@ fn client_enqueues_and_follows_contact_until_key_is_revoked() {
     let first = put.json();
     assert_eq!(first["state"], "queued");
     let again = gateway.ask(&key, "PUT /v1/contacts/t-1", "", &mail);
-    assert_eq!((again.status, again.json()), (200, first), "a repeat is answered alike");
+    assert_eq!((again.status, again.json()), (200, first), "a retry gets the same response");
     let other = gateway.ask(&key, "PUT /v1/contacts/t-1", "", &mail.replace("<b>", "<i>"));
     assert_eq!((other.status, &other.json()["code"]), (409, &json!("contact-id-reused")));
     let contact = gateway.ask(&key, "GET /v1/contacts/t-1", "", "").json();
-    assert_eq!(contact["attributes"]["from"], "\"<b>\r\n", "text stays text");
+    assert_eq!(contact["attributes"]["from"], "\"<b>\r\n", "text is preserved verbatim");
     check_names(&world, &gateway, &key);
 
     // Events are streamed, including those that occurred while no client was connected.
@@ -303,7 +307,7 @@ fn client_enqueues_and_follows_contact_until_key_is_revoked() {
     let added = gateway.ask(&key, "POST /v1/contacts", once, &mail);
     assert_eq!(added.status, 201);
     let id = added.headers["location"].trim_start_matches("/v1/contacts/").to_owned();
-    let (event, place) = events.event(&id).expect("it is told");
+    let (event, place) = events.event(&id).expect("the event is delivered");
     assert_eq!(event["type"], "quorumcall.contact.enqueued");
     drop(events);
     let repeat = gateway.ask(&key, "POST /v1/contacts", once, &mail);
@@ -321,17 +325,22 @@ fn client_enqueues_and_follows_contact_until_key_is_revoked() {
     }
     let last = format!("Last-Event-ID: {place}\r\n");
     let mut events = gateway.ask(&key, "GET /v1/events", &last, "");
-    let (event, _) = events.event("t-1").expect("it was missed, and is told");
+    let (event, _) = events.event("t-1").expect("the missed event is delivered");
     assert_eq!(event["type"], "quorumcall.contact.closed");
 
     let trail = world.must(&["audit", "list"]);
     assert!(trail.contains("key import"), "{trail}");
-    assert!(!trail.contains(&key), "the secret is nowhere");
+    assert!(!trail.contains(&key), "the secret is not logged");
     let listed = parsed(&world.must(&["identity", "key", "list", "-o", "json"]));
-    world.must(&["identity", "key", "revoke", listed["keys"][0]["id"].as_str().expect("an id")]);
+    world.must(&[
+        "identity",
+        "key",
+        "revoke",
+        listed["keys"][0]["id"].as_str().expect("a valid ID"),
+    ]);
     let refused = gateway.ask(&key, "GET /v1/queues", "", "");
     assert_eq!((refused.status, &refused.json()["code"]), (401, &json!("key-not-good")));
-    assert!(events.event("nobody").is_none(), "the stream ends with the key");
+    assert!(events.event("nobody").is_none(), "the stream ends when the key is revoked");
 }
 
 #[test]
@@ -355,7 +364,7 @@ fn webhook_receives_events_from_before_sender_started() {
     let _sends = Gateway::serve(&world, "kyiv", &address(), "");
     let mut kinds: Vec<String> = Vec::new();
     while kinds.last().is_none_or(|kind| kind != "quorumcall.contact.closed") {
-        let event = events.recv_timeout(PATIENCE).expect("it is sent").event();
+        let event = events.recv_timeout(PATIENCE).expect("the send succeeds").event();
         if event["subject"] == "t-1" {
             kinds.push(event["type"].as_str().expect("a text").to_owned());
         }
@@ -386,11 +395,15 @@ fn admin_client_registers_webhook_and_reads_delivery_progress() {
     let added = put(&hook);
     assert_eq!(added.status, 201);
     let added = added.json();
-    let secret = added["secret"].as_str().expect("it is shown").to_owned();
+    let secret = added["secret"].as_str().expect("the secret is shown").to_owned();
     let again = put(&hook).json();
-    assert_eq!((&again["revision"], &again["secret"]), (&json!(1), &Value::Null), "nothing is new");
+    assert_eq!(
+        (&again["revision"], &again["secret"]),
+        (&json!(1), &Value::Null),
+        "nothing has changed"
+    );
 
-    let test = events.recv_timeout(PATIENCE).expect("it is tried").event();
+    let test = events.recv_timeout(PATIENCE).expect("a test event is delivered").event();
     assert_eq!(test["type"], "quorumcall.webhook.test");
     let begun = Instant::now();
     let known = loop {
@@ -405,7 +418,7 @@ fn admin_client_registers_webhook_and_reads_delivery_progress() {
     assert!(known["cursor"].as_str().is_some_and(|cursor| cursor.contains('-')), "{known}");
     let listed = gateway.ask(&key, "GET /v1/webhooks", "", "").json();
     assert_eq!(listed["webhooks"][0]["url"], hook["url"]);
-    assert!(!format!("{known}{listed}").contains(&secret), "nobody is shown it again");
+    assert!(!format!("{known}{listed}").contains(&secret), "the secret is not shown again");
 
     let nowhere = json!({ "url": "http://127.0.0.1:9/hook", "queues": ["nowhere"] });
     let refused = put(&nowhere);
@@ -452,15 +465,15 @@ fn reports_add_up_and_drill_down_to_contacts() {
             }
         }
     }
-    assert_eq!(get("agents").status, 200, "of today");
+    assert_eq!(get("agents").status, 200, "the report defaults to today");
     let compared = get(&format!("queues?from={from}&compare_days=7&repeat_days=7")).json();
     let row = &compared["rows"][0];
     assert_eq!((&row["contacts"]["offered"], &row["earlier"]), (&json!(3), &Value::Null), "{row}");
-    assert_eq!(row["repeats"]["repeats"], 0, "nobody was answered before: {row}");
+    assert_eq!(row["repeats"]["repeats"], 0, "no earlier contact was answered: {row}");
 
     let abandoned = format!("contacts?from={from}&queue=support&outcome=abandoned&limit=2");
     let first = get(&abandoned).json();
-    let next = first["next"].as_str().expect("there is more");
+    let next = first["next"].as_str().expect("there is a next page");
     let second = get(&format!("{abandoned}&after={next}")).json();
     let pages = [&first, &second].map(|page| page["contacts"].as_array().expect("a list"));
     let listed: Vec<_> = pages.into_iter().flatten().map(|listed| &listed["contact"]).collect();
@@ -517,7 +530,7 @@ fn every_route_admits_only_its_intended_roles() {
         }
         asked += 1;
         let needed = meant.get(&(*method, *path));
-        let needed = needed.unwrap_or_else(|| panic!("{method} {path} is for nobody"));
+        let needed = needed.unwrap_or_else(|| panic!("{method} {path} has no permitted role"));
         for (role, key) in &keys {
             let path = path.replace('{', "").replace('}', &format!("-{role}"));
             let once = format!("Idempotency-Key: {role}\r\n");
@@ -532,5 +545,5 @@ fn every_route_admits_only_its_intended_roles() {
             assert_eq!(answer.status != 403, needed.contains(role), "{method} {path} for {role}");
         }
     }
-    assert_eq!(asked, meant.len(), "a rule is of no route");
+    assert_eq!(asked, meant.len(), "a rule matches no route");
 }

@@ -75,7 +75,7 @@ impl<'a> Person<'a> {
         let begun = Instant::now();
         while begun.elapsed() < PATIENCE {
             let mut page = self.ask(&format!("GET /seat/events?session={}", self.session), "");
-            assert_ne!(page.status, 401, "nobody has to sign in again");
+            assert_ne!(page.status, 401, "no user has to sign in again");
             while let Some((name, told)) = event(&mut page).filter(|_| begun.elapsed() < PATIENCE) {
                 assert_ne!(name, "over", "{told}");
                 if name == "state" {
@@ -87,7 +87,7 @@ impl<'a> Person<'a> {
             }
             thread::sleep(Duration::from_millis(300));
         }
-        panic!("never on {island}");
+        panic!("never switched to {island}");
     }
 }
 

@@ -50,7 +50,7 @@ site = "kyiv"
 fn found(name: &str) -> World {
     let mut world = World::found(name);
     let kept = world.data("operator.identity");
-    std::fs::copy(&world.identity, &kept).expect("kept elsewhere");
+    std::fs::copy(&world.identity, &kept).expect("a copy is saved elsewhere");
     world.identity = kept;
     apply(&world, CENTRE);
     world
@@ -67,7 +67,7 @@ fn apply(world: &World, centre: &str) {
 fn until(what: &str, is_so: impl Fn() -> bool) {
     let begun = Instant::now();
     while !is_so() {
-        assert!(begun.elapsed() < PATIENCE, "never: {what}");
+        assert!(begun.elapsed() < PATIENCE, "timed out: {what}");
         test_support::back_off(begun);
     }
 }
@@ -131,7 +131,8 @@ fn cluster_recovers_from_permanent_quorum_loss() {
     serve_alone(&world);
     world.kill("kyiv");
     world.start(&["run"], "lviv");
-    world.endpoint = Some(three["nodes"][1]["address"].as_str().expect("an address").to_owned());
+    world.endpoint =
+        Some(three["nodes"][1]["address"].as_str().expect("a valid address").to_owned());
     serve_alone(&world);
     world.endpoint = None;
     world.kill("lviv");
@@ -177,7 +178,7 @@ fn cluster_recovers_from_permanent_quorum_loss() {
     assert_eq!(voters(&alone), [1]);
     assert!(world.must(&["queue", "list", "-o", "json"]).contains("billing"));
     let after = acts(&world);
-    assert_eq!(after[..before.len()], before, "what people did before is known");
+    assert_eq!(after[..before.len()], before, "the earlier audit log is preserved");
     // The first entry of the new epoch. A clock adjustment may follow it.
     assert_eq!(after.get(before.len()), Some(&("recover".to_owned(), Some(why.to_owned()))));
     let end = ["node", "island", "end", "--yes", "--reason", "the cluster is there again"];
@@ -196,12 +197,15 @@ fn cluster_recovers_from_permanent_quorum_loss() {
     world.until("two", |status| status["nodes"].as_array().is_some_and(|all| all.len() == 2));
     world.join("dnipro", "dnipro-2");
     let three = world.until("three vote", |status| voters(status).len() == 3);
-    assert_eq!(voters(&three), [1, 1_004, 1_005], "numbers are not given twice");
+    assert_eq!(voters(&three), [1, 1_004, 1_005], "node IDs are not reused");
     assert_eq!(three["survival"]["automatic"], true);
     let begun = || acts(&world).iter().filter(|(act, _)| act == "node island begin").count();
     until("both have handed back what they did alone", || begun() == 2);
     let old = world.nodes.iter_mut().find(|(name, _)| name == "lviv").expect("started");
-    assert!(old.1.try_wait().expect("it is ours").is_none(), "it is refused, and waits");
+    assert!(
+        old.1.try_wait().expect("the test owns the resource").is_none(),
+        "the old node is rejected and keeps waiting"
+    );
 }
 
 /// Returns the paths under `path` that other users can access.
@@ -236,11 +240,17 @@ fn backup_restores_cluster_without_customers_erased_since() {
     // Saving a backup requires the admin role.
     let petro = world.data("petro.identity");
     let endpoint = json(&world.must(&["node", "list", "-o", "json"]));
-    let endpoint = endpoint["nodes"][0]["address"].as_str().expect("an address").to_owned();
+    let endpoint = endpoint["nodes"][0]["address"].as_str().expect("a valid address").to_owned();
     let authority = world.data("kyiv/authority.pem");
     let mut issue = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
     issue.args(["node", "issue"]).arg("--authority").arg(authority).args(["--principal", "petro"]);
-    ok(issue.arg("--endpoint").arg(endpoint).arg("--out").arg(&petro).output().expect("it starts"));
+    ok(issue
+        .arg("--endpoint")
+        .arg(endpoint)
+        .arg("--out")
+        .arg(&petro)
+        .output()
+        .expect("the process starts"));
     let own = std::mem::replace(&mut world.identity, petro);
     let denied = world.operator(&save);
     world.identity = own;
@@ -251,9 +261,9 @@ fn backup_restores_cluster_without_customers_erased_since() {
     let plain = world.data("plain.qc");
     let plain = plain.to_str().expect("UTF-8").to_owned();
     let events = world.data("kyiv/events");
-    std::fs::write(&events, "in the way").expect("there are no files of events yet");
+    std::fs::write(&events, "in the way").expect("no event files exist yet");
     let refused = world.operator(&["snapshot", "save", &plain, "--without-authority"]);
-    std::fs::remove_file(&events).expect("it is there");
+    std::fs::remove_file(&events).expect("the entry exists");
     let said = text(&refused.stderr);
     assert!(
         said.contains("E-UNAVAILABLE") && said.contains("check its events directory"),
@@ -278,7 +288,7 @@ fn backup_restores_cluster_without_customers_erased_since() {
         "-o",
         "json",
     ]));
-    let sealed = json(&ok(by_environment.output().expect("it starts")));
+    let sealed = json(&ok(by_environment.output().expect("the process starts")));
     assert_eq!((&sealed["authority"], &sealed["encrypted"]), (&true.into(), &true.into()));
     let bytes = std::fs::read(&plain).expect("a file");
     assert!(!bytes.windows(OTHER.len()).any(|part| part == OTHER.as_bytes()));
@@ -342,7 +352,7 @@ fn backup_restores_cluster_without_customers_erased_since() {
     let listed = customers(&std::fs::read_to_string(&erased).expect("a list"));
     assert_eq!(listed.1.len(), 1);
     let again = world.must(&["customer", "erased"]);
-    assert_eq!(customers(&again), listed, "for the next restore");
+    assert_eq!(customers(&again), listed, "the list is kept for the next restore");
     world.join("lviv", "lviv");
     let two =
         world.until("two", |status| status["nodes"].as_array().is_some_and(|all| all.len() == 2));
@@ -358,7 +368,7 @@ fn the_city_that_had_all_voters_burns_down_and_the_other_gets_a_new_authority(mu
             && node["lag"] == 0
             && node["records_missing_from_ms"].is_null()
     });
-    world.endpoint = Some(two["nodes"][1]["address"].as_str().expect("an address").to_owned());
+    world.endpoint = Some(two["nodes"][1]["address"].as_str().expect("a valid address").to_owned());
     world.kill("odesa");
     std::fs::remove_dir_all(world.data("odesa")).expect("gone");
     world.kill("lviv");
@@ -395,7 +405,10 @@ fn backup_to_closed_standard_output_fails() {
         let mut shell = Command::new("sh");
         shell.args(["-c", &format!("exec \"$@\" {redirection}"), "sh"]);
         shell.arg(env!("CARGO_BIN_EXE_quorumcall")).arg("--identity").arg(&world.identity);
-        shell.args(["snapshot", "save", "-", "--without-authority"]).output().expect("it starts")
+        shell
+            .args(["snapshot", "save", "-", "--without-authority"])
+            .output()
+            .expect("the process starts")
     };
     let closed = save(">&-");
     assert!(!closed.status.success() && text(&closed.stderr).contains("E-OUTPUT"), "{closed:?}");

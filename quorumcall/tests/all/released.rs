@@ -195,7 +195,7 @@ fn data(folder: &Path, number: u64) -> PathBuf {
 }
 
 fn said(folder: &Path, name: &str) -> String {
-    std::fs::read_to_string(folder.join("said").join(name)).expect("it was kept")
+    std::fs::read_to_string(folder.join("said").join(name)).expect("the saved output exists")
 }
 
 /// Builds a `node` subcommand for a data directory.
@@ -283,7 +283,7 @@ pub fn check_keys(line: &str, answer: &Value) {
     for kept in kept.lines() {
         let parts: Vec<_> = kept.split("  ").collect();
         let &[command, place, keys] = &parts[..] else {
-            panic!("{kept}: a command, a place and its keys")
+            panic!("{kept}: expected a command, a path and its keys")
         };
         if !format!("{line} ").starts_with(&format!("{command} ")) {
             continue;
@@ -294,7 +294,7 @@ pub fn check_keys(line: &str, answer: &Value) {
             assert!(gone.is_empty(), "{command}: {place} has no {gone:?}: {answer}");
         }
     }
-    assert!(is_known, "no keys of {line}");
+    assert!(is_known, "no keys recorded for {line}");
 }
 
 /// Splits a table header into column names, which are separated by at least two spaces.
@@ -367,7 +367,7 @@ impl Opened {
         let (program, folder) = (Path::new(PROGRAM), unpack(archive));
         for number in 1..=3 {
             let mut check = daemon(program, "check", &data(&folder, number));
-            let checked = check.args(["-o", "json"]).output().expect("it runs");
+            let checked = check.args(["-o", "json"]).output().expect("the process is running");
             assert_eq!(checked.status.code(), Some(0), "{}", text(&checked.stderr));
             let new: Value = serde_json::from_slice(&checked.stdout).expect("JSON");
             let mut old: Value =
@@ -387,7 +387,7 @@ impl Opened {
             let mut run = daemon(program, "run", &data(&folder, number));
             run.env("SSL_CERT_FILE", folder.join(AUTHORITIES));
             run.arg("--stop-at-end-of-input").stdin(Stdio::piped()).stderr(Stdio::null());
-            run.spawn().expect("the program starts")
+            run.spawn().expect("the binary starts")
         };
         let nodes = Nodes((1..=3).map(start).collect());
         let operator = Operator::at(folder.join("cluster/operator.identity"));
@@ -415,7 +415,7 @@ impl Opened {
     /// Runs a command line in the fixture directory, against which its file names resolve.
     fn ask(&self, line: &str) -> Output {
         let mut asked = self.operator.command(&line.split(' ').collect::<Vec<_>>());
-        asked.current_dir(FOLDER).output().expect("the program starts")
+        asked.current_dir(FOLDER).output().expect("the binary starts")
     }
 
     /// Runs `lines` and returns what is missing compared with the release's output.
@@ -434,7 +434,7 @@ impl Opened {
             }
             let is_loose = LOOSE.iter().any(|command| line.starts_with(command));
             if let Ok(old) = serde_json::from_str::<Value>(&said("out")) {
-                let new = serde_json::from_slice(&stdout).expect("still JSON");
+                let new = serde_json::from_slice(&stdout).expect("the output is still JSON");
                 let is_open = |place: &str, _: &Value| is_loose || is_momentary(place);
                 differences(&old, &new, line, &is_open, &mut found);
             } else if line.ends_with("--file -") {
@@ -495,7 +495,7 @@ fn released_data_opens_intact_with_compatible_cli_output() {
         let mut asked = opened.operator.command(&words.collect::<Vec<_>>());
         // Contexts are stored under `XDG_CONFIG_HOME`.
         asked.args(["-o", "json"]).env("XDG_CONFIG_HOME", &opened.folder);
-        let Output { status, stdout, stderr } = asked.output().expect("the program starts");
+        let Output { status, stdout, stderr } = asked.output().expect("the binary starts");
         assert_eq!(status.code(), Some(0), "{line}: {}", text(&stderr));
         let answer: Value = serde_json::from_slice(&stdout).expect("JSON");
         check_keys(line, &answer);
@@ -511,7 +511,7 @@ fn released_data_opens_intact_with_compatible_cli_output() {
         assert_eq!(status.code(), Some(0), "{line}: {}", text(&stderr));
         let old = said(&opened.folder, &format!("{planned}.out"));
         let old: Value = serde_json::from_str(&old).expect("JSON");
-        let new = serde_json::from_slice(&stdout).expect("JSON, too");
+        let new = serde_json::from_slice(&stdout).expect("the output is JSON too");
         // A plan does not include the outcome yet.
         let is_open =
             |place: &str, old: &Value| is_momentary(place) || old.is_null() || old == "planned";
@@ -520,9 +520,9 @@ fn released_data_opens_intact_with_compatible_cli_output() {
         assert!(!is_still_planned, "{line} did nothing: {}", text(&stdout));
     }
     assert!(found.is_empty(), "{}", found.join("\n"));
-    assert!(opened.index.is_some(), "the released program's");
+    assert!(opened.index.is_some(), "the released binary's index is present");
     let is_left = index(&opened.folder) == opened.index;
-    assert!(is_left, "it is left to the released program, which may be put back");
+    assert!(is_left, "the data is kept for a rollback to the released binary");
 }
 
 #[test]

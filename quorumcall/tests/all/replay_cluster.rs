@@ -25,7 +25,7 @@ fn quorumcall() -> Command {
 fn replay(file: &Path, args: &[&str]) -> Output {
     let mut command = quorumcall();
     command.arg("replay").arg(file).args(["--cities", CITIES]).args(args);
-    command.output().expect("the program starts")
+    command.output().expect("the binary starts")
 }
 
 fn text(bytes: &[u8]) -> &str {
@@ -64,7 +64,8 @@ fn cluster_replay_matches_local_replay() {
     let some: Vec<_> = all.split_inclusive(|byte| *byte == b'\n').take(301).collect();
     let log = file("some-calls.tsv", &some.concat());
     let asked = json(&replay(&log, &["--local", "-o", "json"]));
-    let asked = asked["replayed"]["longest_waits"][0]["contact"].as_str().expect("somebody waited");
+    let asked =
+        asked["replayed"]["longest_waits"][0]["contact"].as_str().expect("a contact waited");
     let result = same_numbers(&log, &["--explain", asked]);
     check_keys("replay", &result);
     let replayed = &result["replayed"];
@@ -80,7 +81,7 @@ fn replay_cluster_has_at_most_five_sites() {
     let log = file("six-cities.tsv", CALL_LOG.as_bytes());
     let mut command = quorumcall();
     let output = command.arg("replay").arg(&log).args(["--cities", "a,b,c,d,e,f"]).output();
-    let output = output.expect("the program starts");
+    let output = output.expect("the binary starts");
     assert_eq!(output.status.code(), Some(2));
     assert!(text(&output.stderr).starts_with("error E-BAD-CITIES: "), "{}", text(&output.stderr));
 }
@@ -91,7 +92,7 @@ fn invalid_cluster_options_report_code_and_remedy() {
     let missing = Path::new(env!("CARGO_TARGET_TMPDIR")).join("nobody.identity");
     let missing = missing.display().to_string();
     let full = test_support::folder(env!("CARGO_TARGET_TMPDIR"), "full");
-    std::fs::create_dir(full.join("something")).expect("it is writable");
+    std::fs::create_dir(full.join("something")).expect("the directory is writable");
     let full = full.display().to_string();
     for (args, code, exit) in [
         (&["--identity", &missing][..], "E-BAD-IDENTITY", 2),
@@ -112,22 +113,26 @@ fn interrupt_stops_nodes_and_prints_log_location() {
     let mut command = quorumcall();
     command.arg("replay").arg(&log).args(["--cities", "kyiv", "--speed", "1"]);
     command.stdout(Stdio::null()).stderr(Stdio::piped());
-    let mut child = command.spawn().expect("the program starts");
+    let mut child = command.spawn().expect("the binary starts");
     let mut stderr = BufReader::new(child.stderr.take().expect("a pipe"));
     // Progress is printed once time advances in the cluster, which then runs at the log's own pace.
     let mut said = String::new();
     while !said.contains("calls so far") {
         let read = stderr.read_line(&mut said).expect("words");
-        assert!(read > 0, "it ended by itself: {said}");
+        assert!(read > 0, "the process exited unexpectedly: {said}");
     }
     let folder = said.lines().find_map(|line| line.strip_prefix("starting nodes at kyiv: "));
     let folder = PathBuf::from(folder.expect("a folder"));
     let pid = child.id().to_string();
-    let sent = Command::new("kill").args(["-s", "INT", &pid]).status().expect("kill is there");
+    let sent = Command::new("kill").args(["-s", "INT", &pid]).status().expect("kill is installed");
     assert!(sent.success());
     let mut rest = String::new();
     stderr.read_to_string(&mut rest).expect("words");
-    assert_eq!(child.wait().expect("a child of ours").code(), Some(130), "{rest}");
+    assert_eq!(
+        child.wait().expect("the child process can be waited for").code(),
+        Some(130),
+        "{rest}"
+    );
     assert!(rest.contains("error E-INTERRUPTED: "), "{rest}");
     assert!(rest.contains(&folder.display().to_string()), "{rest}");
     assert!(folder.join("node-1.log").exists() && !folder.join("cluster").exists());

@@ -182,7 +182,7 @@ fn doors(world: &World, who: &str) -> Vec<(&'static str, Options)> {
     let console = Options { elevation, ..own.clone() };
     let visit = visit(world, who);
     let is_screen = who == holder(Wallboard);
-    assert_eq!(visit.is_err(), is_screen, "screens on the wall do not sign in: {visit:?}");
+    assert_eq!(visit.is_err(), is_screen, "wallboards do not sign in: {visit:?}");
     let by_ssh = visit.ok().map(|visit| Options { visit: Some(visit), ..own.clone() });
     let doors = [("command line", own), ("console", console)].into_iter();
     doors.chain(by_ssh.map(|options| ("SSH", options))).collect()

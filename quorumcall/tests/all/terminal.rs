@@ -85,7 +85,7 @@ fn redirected_errors_are_english_in_ukrainian_locale() {
     let mut pane = Pane::shell(&folder, &[]);
     pane.press("sh script\r");
     pane.until(&["помилка E-IDENTITY-MISSING", "code 2", "помилка E-CONFIG-FILE"]);
-    let said = std::fs::read_to_string(folder.join("said")).expect("it said something");
+    let said = std::fs::read_to_string(folder.join("said")).expect("the process wrote output");
     assert!(said.starts_with("error E-IDENTITY-MISSING"), "{said}");
 }
 
@@ -145,7 +145,7 @@ fn dumb_terminal_gets_plain_error() {
     pane.press(&format!("{PROGRAM} console 2>said; echo code $?\r"));
     pane.until(&["code 2"]);
     assert!(!pane.is_taken());
-    let said = std::fs::read_to_string(folder.join("said")).expect("it said something");
+    let said = std::fs::read_to_string(folder.join("said")).expect("the process wrote output");
     assert!(said.starts_with("error E-NO-TERMINAL") && said.contains("`dumb`"), "{said}");
     assert!(!said.contains('\u{1b}'), "{said:?}");
 }

@@ -166,5 +166,5 @@ async fn call(asterisk: &Asterisk) {
         }
         call.hang_up();
     }
-    panic!("nobody answers 600");
+    panic!("extension 600 does not answer");
 }

@@ -266,7 +266,7 @@ fn set_up_ssh_under_an_older_unit(machine: &Machine) {
     let node = machine.node();
     let said = machine.run(SET_UP_SSH);
     assert!(said.contains("systemctl restart quorumcall-node"), "{said}");
-    assert_eq!(machine.node(), node, "the operator chooses the moment");
+    assert_eq!(machine.node(), node, "the operator chooses when to restart");
     machine.run("systemctl restart quorumcall-node");
     machine.node();
     machine.run("test -S /run/quorumcall/ssh");
@@ -285,7 +285,7 @@ fn serve_pages(machine: &Machine) {
     let page = include_str!("../../../docs/pages.md");
     let block = |beginning: &str| {
         let mut blocks = page.split("```\n").skip(1).step_by(2);
-        blocks.find(|block| block.starts_with(beginning)).expect("the guide has it")
+        blocks.find(|block| block.starts_with(beginning)).expect("the guide contains the example")
     };
     machine.run("rm -f /etc/quorumcall/gateway.*");
     let key = KeyPair::generate().unwrap();
@@ -371,7 +371,7 @@ fn the_package_installs_and_neither_an_upgrade_stops_the_node_nor_a_purge_delete
     ] {
         machine.run(&format!("test -s /usr/share/{file}"));
     }
-    assert_eq!(machine.node(), node, "the same process runs");
+    assert_eq!(machine.node(), node, "the same process is still running");
     assert_eq!(machine.process("quorumcall-gateway"), connector);
     machine.run("systemctl restart quorumcall-node");
     assert_ne!(machine.node(), node);
@@ -394,7 +394,7 @@ fn the_package_installs_and_neither_an_upgrade_stops_the_node_nor_a_purge_delete
     machine.run("systemctl disable --now ssh.service; systemctl enable --now ssh.socket");
     set_up_ssh_under_an_older_unit(&machine);
     let said = machine.run(SET_UP_SSH);
-    assert!(!said.contains("restart"), "the node can let people in as it runs: {said}");
+    assert!(!said.contains("restart"), "the running node accepts logins without a restart: {said}");
     assert!(said.contains("quorumcall identity ssh-key add"), "{said}");
     let settings = machine.run("sshd -t && sshd -T -C user=noc,host=localhost,addr=127.0.0.1");
     assert!(settings.contains("authorizedkeyscommand /usr/bin/quorumcall ssh keys"), "{settings}");

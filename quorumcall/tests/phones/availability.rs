@@ -49,7 +49,7 @@ fn led_from_lviv(name: &str) -> Centre {
 /// Waits until Kyiv's state, as committed by the quorum, matches.
 async fn until_kyiv(centre: &Centre, matches: fn(&State) -> bool) {
     let identity = centre.identity("pbx-lviv").from_address(UNAFFECTED.into());
-    let client = Client::new(&identity, &[], PATIENCE).expect("the identity names nodes");
+    let client = Client::new(&identity, &[], PATIENCE).expect("the identity lists nodes");
     let started = Instant::now();
     loop {
         let response = client.ask(api::GetClusterRequest { linearizable: true }).await;
@@ -99,7 +99,7 @@ fn site_is_served_when_only_its_link_to_the_leader_is_down() {
         centre.cut_off_from(&[LVIV]);
         let cut = Instant::now();
         let waited = serve(&caller, &anna).await - cut;
-        assert!(waited < limit, "connected {waited:?} after the cut");
+        assert!(waited < limit, "connected {waited:?} after the partition");
 
         // Dnipro reaches both other sites, so it takes over despite Lviv's priority.
         until_kyiv(&centre, |state| matches!(state, State::Returning(_))).await;
@@ -122,7 +122,7 @@ fn site_is_served_when_its_connector_reaches_a_quorum_and_its_node_does_not() {
         centre.cut_off();
         let cut = Instant::now();
         let waited = serve(&caller, &anna).await - cut;
-        assert!(waited < limit, "connected {waited:?} after the cut");
+        assert!(waited < limit, "connected {waited:?} after the partition");
         let log_in = kyiv.phone("borys").call("*45").until_over().await;
         assert_eq!(log_in.code, 0, "a new session avoids the isolated node");
 

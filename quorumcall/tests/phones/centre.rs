@@ -131,7 +131,7 @@ impl Centre {
     /// Cuts only the links between Kyiv and these nodes.
     pub fn cut_off_from(&self, nodes: &[u64]) {
         let listens = |node| -> SocketAddr {
-            self.cluster.endpoint(node).and_then(|at| at.parse().ok()).expect("an address")
+            self.cluster.endpoint(node).and_then(|at| at.parse().ok()).expect("a valid address")
         };
         let others: Vec<_> = nodes.iter().map(|node| (listens(*node), comes_from(*node))).collect();
         network::cut_off(listens(1), &others);
@@ -307,7 +307,7 @@ impl Centre {
     /// Waits until there is exactly one contact and returns its ID.
     pub fn contact(&self) -> String {
         let list = self.operator.until(&["contact", "list"], |json| json["total"] == 1);
-        list["contacts"][0]["id"].as_str().expect("an id").to_owned()
+        list["contacts"][0]["id"].as_str().expect("a valid ID").to_owned()
     }
 
     /// Waits until a contact is closed, and returns its outcome and agent.
@@ -358,7 +358,7 @@ impl Centre {
 
     /// Restarts a killed node.
     pub fn start_again(&mut self, node: u64) {
-        self.cluster.start(node).expect("it starts");
+        self.cluster.start(node).expect("the process starts");
     }
 
     /// Saves a backup without the CA key.
@@ -387,7 +387,7 @@ impl Centre {
     pub fn restore(&mut self, node: u64, backup: &Path) {
         self.cluster.nodes().for_each(|node| self.cluster.kill(node));
         let data = self.cluster.data(node);
-        fs::remove_dir_all(&data).expect("it is there");
+        fs::remove_dir_all(&data).expect("the entry exists");
         let authority = self.cluster.folder().join("cluster/ca.pem");
         let [backup, data, authority] =
             [backup, &data, &authority].map(|path| path.display().to_string());
@@ -414,7 +414,7 @@ impl Centre {
 /// Runs `quorumcall node recover` or `restore`.
 fn begin_anew(args: &[&str]) {
     let mut command = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
-    let output = command.arg("node").args(args).output().expect("the program starts");
+    let output = command.arg("node").args(args).output().expect("the binary starts");
     assert!(output.status.success(), "{args:?}: {output:?}");
 }
 
@@ -422,7 +422,7 @@ fn begin_anew(args: &[&str]) {
 pub fn until(what: &str, is_so: impl Fn() -> bool) {
     let begun = Instant::now();
     while !is_so() {
-        assert!(begun.elapsed() < PATIENCE, "never: {what}");
+        assert!(begun.elapsed() < PATIENCE, "timed out: {what}");
         std::thread::sleep(Duration::from_millis(20));
     }
 }
@@ -467,14 +467,14 @@ impl Connector {
         command.args(["gateway", "run", "--log", "info,gateway=debug", "--config"]);
         command.arg(self.folder.join("gateway.toml")).stdin(Stdio::null());
         command.stdout(file.try_clone().expect("a second handle")).stderr(file);
-        self.process = Some(command.spawn().expect("it starts"));
+        self.process = Some(command.spawn().expect("the process starts"));
     }
 
     /// Restarts the connector with `from` replaced by `to` in its configuration.
     pub fn change(&mut self, from: &str, to: &str) {
         let path = self.folder.join("gateway.toml");
         let text = fs::read_to_string(&path).expect("a configuration");
-        assert!(text.contains(from), "it has no {from}");
+        assert!(text.contains(from), "the text lacks {from}");
         self.kill();
         fs::write(&path, text.replace(from, to)).expect("writable");
         self.start();
@@ -506,10 +506,10 @@ impl Connector {
 
     /// Waits for the connector to exit.
     pub fn until_ended(&mut self) {
-        let mut process = self.process.take().expect("it runs");
+        let mut process = self.process.take().expect("the process is running");
         let begun = Instant::now();
         while process.try_wait().expect("a child").is_none() {
-            assert!(begun.elapsed() < PATIENCE, "it goes on");
+            assert!(begun.elapsed() < PATIENCE, "the operation continues");
             std::thread::sleep(Duration::from_millis(20));
         }
     }
@@ -517,8 +517,8 @@ impl Connector {
     /// Kills the connector with SIGKILL.
     pub fn kill(&mut self) {
         if let Some(mut process) = self.process.take() {
-            process.kill().expect("it runs");
-            process.wait().expect("it ended");
+            process.kill().expect("the process is running");
+            process.wait().expect("the run ended");
         }
     }
 }

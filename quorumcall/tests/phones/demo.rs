@@ -34,8 +34,9 @@ impl Demo {
         let script =
             format!("#!/bin/sh\nexec chroot '{}' /usr/sbin/asterisk \"$@\"\n", root.display());
         fs::write(&asterisk, script).expect("writable");
-        fs::set_permissions(&asterisk, Permissions::from_mode(0o755)).expect("it is ours");
-        let programs = std::env::var("PATH").expect("folders of programs");
+        fs::set_permissions(&asterisk, Permissions::from_mode(0o755))
+            .expect("the test owns the resource");
+        let programs = std::env::var("PATH").expect("PATH is set");
 
         let said = File::create(path.join("said")).expect("writable");
         let mut demo = Command::new(env!("CARGO_BIN_EXE_quorumcall"));
@@ -43,7 +44,7 @@ impl Demo {
         demo.args(["--agents", "20", "--data"]);
         demo.arg(path.join("data")).env("PATH", format!("{}:{programs}", path.display()));
         demo.stdin(Stdio::null()).stdout(Stdio::null()).stderr(said);
-        let process = demo.spawn().expect("the program starts");
+        let process = demo.spawn().expect("the binary starts");
         Self { path, _folder: folder, process }
     }
 
@@ -56,8 +57,8 @@ impl Demo {
                 return line.to_owned();
             }
             let ended = self.process.try_wait().expect("a child");
-            assert!(ended.is_none(), "it has ended: {ended:?}");
-            assert!(begun.elapsed() < PATIENCE, "{file} never had {words:?}");
+            assert!(ended.is_none(), "the process exited: {ended:?}");
+            assert!(begun.elapsed() < PATIENCE, "{file} never contained {words:?}");
             sleep(Duration::from_millis(50));
         }
     }
@@ -93,7 +94,7 @@ fn demo_agent_answers_call_and_no_process_outlives_demo() {
         let mut demo = Demo::start();
         let line = demo.until_says("said", "call sip:600@");
         let address = line.split(['@', ' ']).find_map(|word| word.parse().ok());
-        let phone = Phone::new("ann", [127, 0, 0, 20].into(), address.expect("an address"));
+        let phone = Phone::new("ann", [127, 0, 0, 20].into(), address.expect("a valid address"));
         demo.until_says("data/gateway.log", "connected to the cluster");
 
         let call = phone.call("600");
@@ -102,11 +103,11 @@ fn demo_agent_answers_call_and_no_process_outlives_demo() {
         // The agent's phone echoes the audio.
         call.until_hears("ann").await;
 
-        demo.process.kill().expect("it runs");
+        demo.process.kill().expect("the process is running");
         call.until_over().await;
         let begun = Instant::now();
         while demo.programs() > 0 {
-            assert!(begun.elapsed() < PATIENCE, "{} programs are left", demo.programs());
+            assert!(begun.elapsed() < PATIENCE, "{} processes remain", demo.programs());
             sleep(Duration::from_millis(50));
         }
     });

@@ -61,7 +61,7 @@ impl Desk {
             if let DesktopNews::Answered { tag, result, .. } = self.hear().await
                 && tag == asked
             {
-                result.expect("it is done");
+                result.expect("the operation succeeds");
                 return;
             }
         }
@@ -154,7 +154,7 @@ fn consultation_plays_music_and_transfer_reuses_channel() {
         call.until_hears("borys").await;
         boryss.until_hears("ann").await;
         annas.until_over().await;
-        assert_eq!(borys.called(), 1, "it did not ring again");
+        assert_eq!(borys.called(), 1, "the phone did not ring again");
 
         let token = at_borys.until_talks_with(&contact).await;
         at_borys.work(Command::End(work::End { contact: contact.clone(), token })).await;

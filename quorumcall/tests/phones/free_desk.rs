@@ -57,7 +57,7 @@ fn hot_desk_agent_logs_in_dials_out_and_transfers() {
         let kyiv = Asterisk::start(without_a_key());
         let _connector = centre.connect("kyiv", &kyiv);
         let (ann, vira, borys) = (kyiv.caller("ann"), kyiv.phone("vira"), kyiv.phone("borys"));
-        assert_eq!(vira.call("*44999").until_over().await.code, 486, "nobody has this phone");
+        assert_eq!(vira.call("*44999").until_over().await.code, 486, "no agent has this phone");
         assert_eq!(vira.call("*44204").until_over().await.code, 0);
         centre.until_ready("dora");
         centre.until_presence("vira", "offline");
@@ -167,7 +167,7 @@ fn desktop_agent_takes_calls_at_hot_desk_and_home() {
         next.until_hears("music").await;
         centre.until_waiting(1);
         call.until_hears("borys").await;
-        assert_eq!(borys.called(), 2, "it is in use");
+        assert_eq!(borys.called(), 2, "the phone is in use");
         call.hang_up();
         at_borys.accept().await;
         borys.next_incoming_call().await.answer();

@@ -148,7 +148,7 @@ fn dialling_out_cancels_ringing_for_offer_or_monitoring() {
         borys.next_incoming_call().await.answer();
         annas.until_hears("borys").await;
         let ending = rings.until_over().await;
-        assert!(!ending.reason.contains("cause=19"), "she has missed nothing: {ending:?}");
+        assert!(!ending.reason.contains("cause=19"), "the agent missed no call: {ending:?}");
         centre.until_not_ready("anna", "other-call");
         anns.until_hears("music").await;
         annas.until_hears("borys").await;

@@ -113,7 +113,7 @@ impl Floor {
             if let Some(first) = served.min_by_key(|one| one.answered) {
                 return first;
             }
-            assert!(begun.elapsed() < PATIENCE, "nobody is served");
+            assert!(begun.elapsed() < PATIENCE, "no caller was served");
             sleep(LOOK_AGAIN).await;
         }
     }
@@ -123,7 +123,7 @@ impl Floor {
 async fn call(phone: Arc<Phone>, floor: Arc<Floor>, number: String) {
     let call = phone.dial(Dial::to("600").from(number.as_str()));
     let agent = loop {
-        assert!(!call.is_over(), "{number} was sent away");
+        assert!(!call.is_over(), "{number} was disconnected");
         let voices = call.hears().await;
         if let [voice] = voices.as_slice()
             && AGENTS.contains(&voice.as_str())
@@ -179,7 +179,7 @@ async fn pass_on(
     connector: &Connector,
 ) -> Call {
     boryss.transfer("lena").await;
-    assert!(boryss.until_transferred().await >= 400, "nobody reaches her");
+    assert!(boryss.until_transferred().await >= 400, "the transfer target is unreachable");
     connector.until_says("this site is partitioned from the phone's site");
     customer.until_hears("borys").await;
 
@@ -215,7 +215,7 @@ async fn wrap_up(phone: &Phone, keys: &str) {
 fn ended(events: &Receiver<Delivery>, contacts: &[String]) -> Vec<String> {
     let mut told = BTreeMap::new();
     while !contacts.iter().all(|contact| told.values().any(|told| told == contact)) {
-        let delivery = events.recv_timeout(PATIENCE).expect("it is told of all");
+        let delivery = events.recv_timeout(PATIENCE).expect("all events are delivered");
         let event = delivery.event();
         if event["type"] == "quorumcall.contact.closed" {
             let contact = event["subject"].as_str().expect("a contact").to_owned();
@@ -279,7 +279,7 @@ fn island_serves_callers_and_reports_count_each_once() {
         let oleh_waited = waits.began().elapsed();
         let marias = pass_on(&waits, &boryss, [&borys, &maria], &connector).await;
 
-        assert!(!files(&kyiv.recordings()).is_empty(), "the island has Oleh recorded");
+        assert!(!files(&kyiv.recordings()).is_empty(), "the island records Oleh's call");
 
         // The quorum side serves its own callers, and none from Kyiv.
         assert_eq!(lena.call("*45").until_over().await.code, 0);
@@ -321,10 +321,10 @@ fn island_serves_callers_and_reports_count_each_once() {
         {
             call.until_hears(hears).await;
         }
-        assert_eq!((vira.called(), maria.called()), (1, 2), "no phone rings that talks");
+        assert_eq!((vira.called(), maria.called()), (1, 2), "a phone in a call does not ring");
         ivans.until_hears("lena").await;
         assert_eq!(lena.called(), 1);
-        assert!(!of_lviv.has_said("site is partitioned"), "it has always reached a majority");
+        assert!(!of_lviv.has_said("site is partitioned"), "the site never lost quorum");
         ivans.hang_up();
         lenas.until_over().await;
         talks.hang_up();
@@ -337,7 +337,7 @@ fn island_serves_callers_and_reports_count_each_once() {
         let mut served = floor.served();
         served.sort_by_key(|one| one.answered);
         for pair in served.windows(2) {
-            assert!(pair[0].over <= pair[1].answered, "Anna talks with two: {pair:?}");
+            assert!(pair[0].over <= pair[1].answered, "Anna has two overlapping calls: {pair:?}");
         }
         let report = centre.report();
         let told = |contact: &Value, name: &str| contact[name].as_str().unwrap_or("–").to_owned();
@@ -369,13 +369,16 @@ fn island_serves_callers_and_reports_count_each_once() {
             }
             if customer == OLEH {
                 assert!(waited(contact) + HEARD_WITHIN >= oleh_waited, "{contact}");
-                assert_eq!(contact["disposition"], "solved", "as Borys has said: {contact}");
+                assert_eq!(
+                    contact["disposition"], "solved",
+                    "the disposition is the one Borys entered: {contact}"
+                );
                 assert_ne!(contact["wrap_up_ms"], 0, "{contact}");
                 assert!(contact["recording"].is_string(), "{contact}");
             }
         }
         let mut contacts: Vec<_> = report.iter().map(|one| told(one, "contact")).collect();
         contacts.sort();
-        assert_eq!(ended(&events, &contacts), contacts, "a webhook gets each of them once");
+        assert_eq!(ended(&events, &contacts), contacts, "a webhook receives each contact once");
     });
 }

@@ -71,7 +71,7 @@ fn cross_site_conversation_survives_an_island_if_the_trunk_works() {
         centre.until_waiting(1);
         centre.until_stage(&contact, "connected");
         lenas.until_hears("ann").await;
-        assert_eq!(lena.called(), 1, "her phone does not ring while she talks");
+        assert_eq!(lena.called(), 1, "the agent's phone does not ring during her call");
 
         call.hang_up();
         let talked = answered.elapsed();

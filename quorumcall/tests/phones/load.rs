@@ -191,7 +191,7 @@ impl Run {
     /// Waits until all callers have been served, then checks for leftovers.
     async fn end(mut self) {
         while let Some(calls) = self.callers.join_next().await {
-            let mut calls = calls.expect("callers come");
+            let mut calls = calls.expect("callers arrive");
             while let Some(call) = calls.join_next().await {
                 call.expect("a caller's phone works");
             }
@@ -238,7 +238,7 @@ async fn until_no_channel(asterisk: &Asterisk) {
     while !asterisk.cli("core show channels count").lines().any(is_free) {
         assert!(
             began.elapsed() < PATIENCE,
-            "channels are left:\n{}",
+            "channels remain:\n{}",
             asterisk.cli("core show channels concise")
         );
         sleep(LOOK_AGAIN).await;

@@ -145,7 +145,7 @@ fn cross_site_calls_survive_restore_and_keep_phones_busy() {
             customer.hang_up();
             agent.until_over().await;
         }
-        assert_eq!((lena.called(), borys.called()), (1, 1), "they were talking");
+        assert_eq!((lena.called(), borys.called()), (1, 1), "the agents were already in calls");
 
         // The agents who talked get the next callers, from either site.
         for (caller, number, phone, voice) in

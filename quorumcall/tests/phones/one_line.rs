@@ -37,7 +37,7 @@ fn agent_gets_next_caller_after_orphaned_call_ends() {
         call.until_hears("anna").await;
         annas.until_hears("ann").await;
         next.until_hears("music").await;
-        assert_eq!(anna.called(), 1, "she talks");
+        assert_eq!(anna.called(), 1, "the agent is in a call");
 
         call.hang_up();
         annas.until_over().await;
@@ -83,7 +83,7 @@ fn agent_talking_through_long_partition_gets_next_caller() {
         call.until_hears("anna").await;
         annas.until_hears("ann").await;
         next.until_hears("music").await;
-        assert_eq!(anna.called(), 1, "she talks");
+        assert_eq!(anna.called(), 1, "the agent is in a call");
 
         call.hang_up();
         annas.until_over().await;

@@ -134,7 +134,7 @@ fn feature_code_call_gets_disposition_and_playable_recording() {
 
         let annas = anna.call("*490441234567");
         let anns = ann.next_incoming_call().await;
-        assert_eq!(anna.called(), 0, "it is in the call already");
+        assert_eq!(anna.called(), 0, "the phone is already in the call");
         anns.answer();
         annas.until_hears("ann").await;
         anns.until_hears("anna").await;
@@ -149,7 +149,7 @@ fn feature_code_call_gets_disposition_and_playable_recording() {
         anns.hang_up();
         annas.until_over().await;
         centre.until_stage(&contact, "wrap-up");
-        assert_eq!(anna.call("*487").until_over().await.code, 486, "there is no such key");
+        assert_eq!(anna.call("*487").until_over().await.code, 486, "there is no such feature code");
         anna.call("*483").until_over().await;
         centre.until_disposition(&contact, "no-interest");
         anna.call("*462").until_over().await;

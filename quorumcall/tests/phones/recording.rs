@@ -133,7 +133,10 @@ fn recording_covers_whole_call_except_pauses() {
         let copy = talk.end().await;
         let voices = recorded(&copy).expect("a recording");
         let goes_on = |heard: &[String]| heard == ["ann", "ann+anna"];
-        assert!(voices.windows(2).any(goes_on), "it was recorded during the hold, too: {voices:?}");
+        assert!(
+            voices.windows(2).any(goes_on),
+            "the call was also recorded during the hold: {voices:?}"
+        );
 
         // The cluster stores the recording's location.
         let day = copy.parent().and_then(Path::file_name).expect("a day").display().to_string();

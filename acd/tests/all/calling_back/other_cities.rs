@@ -151,7 +151,11 @@ fn interrupted_callback_is_retried_soon_after_connector_returns() {
             s.must("edge-kyiv", ContactCommand::BridgeFailedBecause { contact, token, why });
         }
         s.pass(seconds(59));
-        assert_eq!(s.state("now"), "scheduled", "it may have the customer on the line");
+        assert_eq!(
+            s.state("now"),
+            "scheduled",
+            "the ingress may still be connected to the customer"
+        );
         s.pass(seconds(1));
         let state = if nobody_answered { "scheduled" } else { "offered" };
         assert_eq!((s.state("now"), caller_of(&s, "now")), (state, "edge-kyiv".into()));
@@ -284,7 +288,7 @@ fn site_can_be_declared_lost_before_connector_detaches() {
         s.pass(seconds(20));
         s.detach("edge-kyiv", node_of);
         s.pass(seconds(9));
-        assert_eq!(caller_of(&s, "now"), "edge-kyiv", "it may only be cut off");
+        assert_eq!(caller_of(&s, "now"), "edge-kyiv", "the ingress may only be partitioned");
         s.pass(seconds(1));
         assert_eq!((s.state("now"), caller_of(&s, "now")), ("scheduled", "edge-lviv".into()));
         s.pass(limits::NO_LINE_FOR);

@@ -50,11 +50,11 @@ pub fn enqueue(world: &mut Driver, dice: &mut Dice) -> Submission {
     };
     let site_wanted = if who == GATEWAY { 90 } else { 20 };
     let attributes = match channel {
-        Channel::Email => Attributes::default().behind(ACCOUNT, "4711").expect("an attribute"),
+        Channel::Email => Attributes::default().behind(ACCOUNT, "4711").expect("a valid attribute"),
         // Some customers already have a call in progress.
         Channel::Voice | Channel::Callback if dice.percent(40) => {
             let number = configs::number(dice);
-            Attributes::default().behind("from", number.as_str()).expect("an attribute")
+            Attributes::default().behind("from", number.as_str()).expect("a valid attribute")
         }
         _ => Attributes::default(),
     };

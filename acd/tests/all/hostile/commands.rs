@@ -157,7 +157,7 @@ pub fn a_contact(world: &Driver, dice: &mut Dice, which: impl Fn(&Contact) -> bo
 fn old_contact(world: &Driver, dice: &mut Dice) -> ContactId {
     let newest = world.given + 2;
     let back = if dice.percent(70) { dice.below(20) } else { dice.below(newest) };
-    ContactId::new(&format!("c{}", newest.saturating_sub(back))).expect("an id")
+    ContactId::new(&format!("c{}", newest.saturating_sub(back))).expect("a valid ID")
 }
 
 /// Returns a contact's ingress, or a gateway.
@@ -300,7 +300,7 @@ fn target(dice: &mut Dice) -> TransferTarget {
 
 pub fn new_contact(world: &mut Driver) -> ContactId {
     world.given += 1;
-    ContactId::new(&format!("c{}", world.given)).expect("an id")
+    ContactId::new(&format!("c{}", world.given)).expect("a valid ID")
 }
 
 fn presence(world: &mut Driver, dice: &mut Dice) -> Submission {
@@ -405,7 +405,7 @@ fn new_beginning(world: &Driver, dice: &mut Dice) -> Submission {
         epoch: if dice.percent(90) { 2 + dice.below(1_000_000) } else { 1 },
         node,
         site,
-        address: Address::new("restored:7400").expect("an address"),
+        address: Address::new("restored:7400").expect("a valid address"),
         incarnation: u128::from(dice.below(1_000)),
         new_authority: dice.percent(20),
     };
@@ -490,7 +490,7 @@ fn leader(world: &Driver, dice: &mut Dice) -> Submission {
             let key = if dice.percent(90) { 7 } else { 8 };
             // The latest contact, which may still be live.
             let latest = format!("c{}", world.given);
-            let contacts = vec![ContactId::new(&latest).expect("an id")];
+            let contacts = vec![ContactId::new(&latest).expect("a valid ID")];
             let command = ClusterCommand::Erase { key, customers, recordings, contacts };
             return by(if dice.percent(80) { "olena" } else { OPERATOR }, command);
         }

@@ -36,7 +36,7 @@ fn sign_in(world: &Driver, duration: Millis) -> DutyCommand {
 
 pub fn duty(world: &Driver, dice: &mut Dice) -> Submission {
     let standing: Vec<AlarmId> = world.model.alarms.iter().map(|alarm| alarm.id.clone()).collect();
-    let any = AlarmId::new(&format!("site-lost:{}", dice.name(&SITES))).expect("an alarm");
+    let any = AlarmId::new(&format!("site-lost:{}", dice.name(&SITES))).expect("a valid alarm ID");
     let alarm = match dice.maybe(&standing) {
         Some(standing) if dice.percent(85) => standing.clone(),
         _ => any.clone(),

@@ -81,7 +81,7 @@ fn conversation_that_ends_on_the_island_has_one_record_with_its_agent() {
     s.pass(seconds(29));
     s.must("edge-lviv", end(token));
     s.pass(Millis::minutes(1));
-    assert_eq!(*s.presence("lesia"), Presence::Ready, "her connector saw the line end");
+    assert_eq!(*s.presence("lesia"), Presence::Ready, "the agent's connector saw the call end");
 
     give_back(&mut s, &mut island);
     assert_eq!(closed(&s), ["c1"]);
@@ -125,7 +125,11 @@ fn caller_keeps_their_place_when_the_trunk_fails() {
         come(&mut s, &["anna"], &held);
         s.complete("c1");
         assert_eq!(closed(&s), ["c1"]);
-        assert_eq!(s.record("c1").disposition, Some(label("moving")), "as Lesia entered it");
+        assert_eq!(
+            s.record("c1").disposition,
+            Some(label("moving")),
+            "the disposition is the one Lesia entered"
+        );
     }
 }
 
@@ -141,11 +145,15 @@ fn accepted_call_continues_only_if_it_was_bridged() {
             island.bridge("c1");
         }
         s.pass(Millis::minutes(1));
-        assert!(is_in_other_call(&s), "the cluster cannot know whether she talks");
+        assert!(is_in_other_call(&s), "the cluster cannot know whether the agent is in a call");
 
         give_back(&mut s, &mut island);
         assert_eq!(come(&mut s, &[], &held), [verdict]);
-        assert_eq!(is_in_other_call(&s), !is_bridged, "otherwise her connector frees her");
+        assert_eq!(
+            is_in_other_call(&s),
+            !is_bridged,
+            "the connector releases the agent unless the call is bridged"
+        );
     }
 }
 

@@ -34,7 +34,7 @@ fn island_waits_count_in_the_phase_in_which_they_ended() {
     come(&mut s, &["anna"], &held);
     s.must("node-1", ClusterCommand::Tick);
 
-    let drill = s.centre.running_drill().expect("it is not closed");
+    let drill = s.centre.running_drill().expect("the drill is still running");
     let (during, after) = (drill.during, drill.after);
     assert_eq!((during.offered, during.answered, during.abandoned), (2, 1, 1));
     assert_eq!((during.answered_in_target, during.wait_max_ms), (0, 25_000));

@@ -15,7 +15,7 @@ fn late(age: Millis, command: impl Into<Command>) -> Submission {
 }
 
 fn report(s: &mut Scene, age_s: u64, command: impl Into<Command>) {
-    s.submit(late(seconds(age_s), command)).expect("it is carried out");
+    s.submit(late(seconds(age_s), command)).expect("the command is applied");
 }
 
 fn arrival(id: &str) -> ContactCommand {
@@ -85,7 +85,7 @@ fn answer_hold_and_end_are_backdated() {
 fn event_is_never_dated_before_the_previous_one_or_the_limit() {
     let mut s = centre();
     s.staff("anna", "kyiv", &[("billing", 1)]);
-    s.submit(late(Millis::days(9), arrival("c1"))).expect("it is carried out");
+    s.submit(late(Millis::days(9), arrival("c1"))).expect("the command is applied");
     assert_eq!(LogTime(s.now).since(s.contact("c1").arrived), limits::EVENT_AGE_MAX);
     s.connect("c1");
     let answered = s.now;
@@ -114,6 +114,6 @@ fn level_4_ignores_the_age() {
     s.put_queue(queue_config("billing"));
     let bytes = encode_submission(&late(seconds(5), arrival("c1")));
     s.centre.begin(s.index + 1, LogTime(s.now));
-    s.centre.execute_encoded(&bytes, &mut s.events).expect("it is carried out");
+    s.centre.execute_encoded(&bytes, &mut s.events).expect("the command is applied");
     assert_eq!(s.contact("c1").arrived, LogTime(s.now));
 }

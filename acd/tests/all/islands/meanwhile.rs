@@ -38,7 +38,7 @@ fn contact_closed_meanwhile_only_receives_amendments() {
     });
     s.must("olena", SiteCommand::DeclareLost { site: site("kyiv"), expected: None });
     s.pass(Millis::minutes(11));
-    assert_eq!(closed(&s), ["c2", "c1"], "nobody waits for the city any more");
+    assert_eq!(closed(&s), ["c2", "c1"], "no contact waits for the site any longer");
 
     give_back(&mut s, &mut island);
     assert_eq!(closed(&s), ["c2", "c1"]);
@@ -136,7 +136,11 @@ fn restored_cluster_merges_island_except_erased_customers() {
     for part in parts(&island) {
         restored.must(&by, part);
     }
-    assert_eq!(closed(&restored), ["talks", "c1"], "also who came before the line was cut");
+    assert_eq!(
+        closed(&restored),
+        ["talks", "c1"],
+        "contacts from before the partition are included"
+    );
     assert_eq!((restored.state("waits"), restored.contact("waits").place()), ("stranded", place));
     assert_eq!(restored.record("c1").attributes, Attributes::default());
 }
@@ -169,7 +173,7 @@ fn only_possible_island_keeps_queue_positions() {
     s.drain("lviv");
     s.pass(seconds(15));
     s.lose("lviv");
-    assert_eq!((s.state("c1"), waiting(&s)), ("stranded", 1), "a drained one serves nobody");
+    assert_eq!((s.state("c1"), waiting(&s)), ("stranded", 1), "a drained site serves no contacts");
 
     s.lose("kyiv");
     s.caught_up("kyiv");
@@ -194,7 +198,7 @@ fn only_possible_island_keeps_queue_positions() {
     s.attach("edge-kyiv", "kyiv");
     s.call("c3", "billing", "kyiv");
     s.detach("edge-kyiv", "kyiv");
-    assert_eq!((s.state("c3"), waiting(&s)), ("stranded", 1), "its island was over long ago");
+    assert_eq!((s.state("c3"), waiting(&s)), ("stranded", 1), "the site left island mode long ago");
 }
 
 #[test]
@@ -220,7 +224,7 @@ fn site_partitioned_before_seeing_its_drain_still_serves() {
     s.now = s.now.max(island.now);
     island.now = s.now;
     s.caught_up("kyiv");
-    assert!(s.centre.site(&site("kyiv")).unwrap().drain.is_some(), "it stays drained");
+    assert!(s.centre.site(&site("kyiv")).unwrap().drain.is_some(), "the site stays drained");
     island.must("node-1", ends());
     for part in parts(&island) {
         s.must("node-1", part);
@@ -228,7 +232,7 @@ fn site_partitioned_before_seeing_its_drain_still_serves() {
     assert_eq!((closed(&s), s.record("c1").outcome), (vec!["c1".to_owned()], Outcome::Handled));
     let second = island.token("c2");
     let verdicts = come(&mut s, &["anna"], &[("c2", Some(second))]);
-    assert_eq!(verdicts, [Verdict::WithAgent(second)], "nobody is parted");
+    assert_eq!(verdicts, [Verdict::WithAgent(second)], "the call is not disconnected");
 }
 
 #[test]
@@ -304,7 +308,7 @@ fn hang_up_on_island_releases_callback_after_merge() {
         come(&mut island, &[], &[("c1", None)]);
         island.hang_up("c1", "kyiv");
         s.pass(Millis::minutes(11));
-        assert_eq!(s.state("back"), "scheduled", "they may be on the line there");
+        assert_eq!(s.state("back"), "scheduled", "the customer may be in a call on the island");
         give_back(&mut s, &mut island);
         s.pass(seconds(1));
         assert_eq!((s.state("c1"), s.state("back")), ("closed", "offered"), "{city}");
@@ -340,7 +344,7 @@ fn conference_survives_if_colleague_is_at_same_site() {
         }
         assert!(s.contact("ask").is_in_conference());
         s.hang_up("c1", "kyiv");
-        assert_eq!(s.state("ask"), "closed", "there is nobody to talk about");
+        assert_eq!(s.state("ask"), "closed", "the consultation has no customer left");
     }
 }
 
@@ -427,7 +431,7 @@ fn two_islands_of_one_site_merge_only_their_own_calls() {
         let mut island = cut(&mut s);
         come(&mut island, &["anna"], &[("c1", Some(first))]);
         island.pass(Millis::minutes(11));
-        assert_eq!(island.state("c2"), "closed", "nobody is there for it");
+        assert_eq!(island.state("c2"), "closed", "no agent is present for the contact");
 
         mend(&mut s, &mut island);
         other.now = s.now;
@@ -444,9 +448,13 @@ fn two_islands_of_one_site_merge_only_their_own_calls() {
         assert_eq!((s.token("c1"), s.token("c2")), (first, second));
         for agent in ["anna", "borys"] {
             s.log_in(agent, "kyiv");
-            assert_eq!(*s.presence(agent), Presence::Ready, "as on the island of {agent}");
+            assert_eq!(
+                *s.presence(agent),
+                Presence::Ready,
+                "the presence of {agent} matches the island"
+            );
         }
-        check_time(&s).expect("only the island of an agent counts the time");
+        check_time(&s).expect("only the agent's own island counts the time");
     }
 }
 
@@ -468,7 +476,7 @@ fn queue_cannot_be_deleted_while_island_may_use_it() {
     }
     let (until, flush, expected) = (LogTime(s.now).plus(Millis::hours(1)), true, None);
     s.must("olena", ConfigCommand::CloseQueue { queue: queue("sales"), until, flush, expected });
-    assert_eq!(s.state("c0"), "stranded", "nobody sends them away there");
+    assert_eq!(s.state("c0"), "stranded", "the island does not reject the caller");
 
     give_back(&mut s, &mut island);
     let arrived = island.contact("c1").arrived;
@@ -490,7 +498,7 @@ fn node_offline_for_months_merges_nothing_twice() {
         island.connect("c1");
         island.complete("c1");
         mend(&mut s, &mut island);
-        let [mut part] = <[_; 1]>::try_from(parts(&island)).expect("little was done");
+        let [mut part] = <[_; 1]>::try_from(parts(&island)).expect("the merge fits in one chunk");
         if let ClusterCommand::Adopt { last, .. } = &mut part {
             *last = is_whole;
         }

@@ -232,7 +232,7 @@ impl Model {
                 continue;
             }
             if self.c(&id).ingress != *ingress {
-                let site = city.clone().expect("the city of a connector");
+                let site = city.clone().expect("the connector has a site");
                 self.give_to_connector(&id, ingress.clone(), site);
             }
             self.tell(&id, ContactEvent::Resumed);
@@ -391,7 +391,7 @@ impl Model {
                 self.overflow_to(id, to, cause);
                 self.become_callback(id, Some(why));
             }
-            Door::Shut => panic!("nobody goes through it"),
+            Door::Shut => panic!("no contact passes a shut door"),
         }
     }
 

@@ -176,7 +176,7 @@ impl Model {
                 revision_is(principal.as_str(), expected, Some(found.revision))?;
                 let scope = self.limit(found.roles, scope)?;
                 let revision = self.principals[&principal].revision + 1;
-                let found = self.principals.get_mut(&principal).expect("it is there");
+                let found = self.principals.get_mut(&principal).expect("the entry exists");
                 (found.scope, found.revision) = (scope, revision);
                 self.revised(ObjectKind::Principal, principal.as_str(), revision)
             }
@@ -345,7 +345,7 @@ impl Model {
                 let WholePrincipal { id, roles, site, scope, options: _ } = *who;
                 let scope = self.limit(roles, scope)?;
                 let reply = self.put_principal(id.clone(), roles, site, expected)?;
-                self.principals.get_mut(&id).expect("it is there").scope = scope;
+                self.principals.get_mut(&id).expect("the entry exists").scope = scope;
                 Ok(reply)
             }
             Object::Settings(settings) => {

@@ -352,7 +352,8 @@ impl Model {
                 let bytes = contact.attributes.as_bytes();
                 let mut all = v1::Attributes::decode(bytes).expect("attributes");
                 all.items.push(v1::Attribute { name: "customer".to_owned(), value });
-                contact.attributes = Attributes::new(&all.encode_to_vec()).expect("room for it");
+                contact.attributes =
+                    Attributes::new(&all.encode_to_vec()).expect("the attributes fit");
             }
         }
     }

@@ -31,7 +31,7 @@ impl Model {
                 self.may_drill(&plan, expected)?;
                 self.start_drill(principal, reason, plan)
             }
-            DrillCommand::Isolate { .. } => unreachable!("islands have tests of their own"),
+            DrillCommand::Isolate { .. } => unreachable!("islands are tested separately"),
             DrillCommand::Abort { drill, why } => {
                 let found = self.found(drill)?;
                 if found.ended.is_some() || found.aborted.is_some() || now >= found.until {

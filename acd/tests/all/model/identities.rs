@@ -124,7 +124,7 @@ impl Model {
             | IdentityCommand::DeleteSshKey { .. }
             | IdentityCommand::Invite { .. }
             | IdentityCommand::DeletePassword { .. }
-            | IdentityCommand::Vouch { .. } => unreachable!("carried out above"),
+            | IdentityCommand::Vouch { .. } => unreachable!("handled above"),
         };
         if known.as_ref() == Some(&after) {
             return Ok(Reply::Revised { revision: after.revision });

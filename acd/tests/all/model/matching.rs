@@ -334,7 +334,7 @@ impl Model {
                 };
                 let most = free.iter().map(|(site, _)| of(site)).max().unwrap_or(0);
                 let chosen = free.iter().map(|(site, _)| site).filter(|s| of(s) == most).min();
-                let chosen = chosen.cloned().expect("somebody is owed most");
+                let chosen = chosen.cloned().expect("one candidate has the largest deficit");
                 let total: i64 = free.iter().map(|(_, share)| i64::from(*share)).sum();
                 for (site, credit) in &mut credits {
                     if *site == chosen {

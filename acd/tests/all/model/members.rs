@@ -97,7 +97,7 @@ impl Model {
         });
         while self.tokens.len() - self.open_tokens() > limits::TOKENS_ENDED_KEPT {
             let over = |t: &JoinToken| t.end.is_some() || t.expires <= now;
-            let first = self.tokens.iter().position(over).expect("one is over");
+            let first = self.tokens.iter().position(over).expect("one token has expired");
             self.tokens.remove(first);
         }
         let id = Seq(self.next_seq());
@@ -201,7 +201,7 @@ impl Model {
             let max = limits::SITES_MAX as u64;
             return Err(Rejection::LimitReached { what: "sites", max });
         }
-        let name = Label::new(site.as_str()).expect("a slug is a label");
+        let name = Label::new(site.as_str()).expect("a slug is a valid label");
         let mut config = SiteConfig::new(site.clone(), name);
         if role == NodeRole::Witness {
             config.leader_priority = 0;

@@ -14,7 +14,7 @@ impl Model {
         let token = OfferToken(self.next_seq());
         self.account(agent);
         self.am(agent).last_offer = token.0;
-        let site = self.agents[agent].works_at().expect("only who is there gets offers").clone();
+        let site = self.agents[agent].works_at().expect("only logged-in agents get offers").clone();
         let config = self.queues[&self.c(id).queue].config.clone();
         let deadline = self.attended_in(config.offer_timeout);
         let offered = self.now;
@@ -35,7 +35,7 @@ impl Model {
     /// Ends an agent's part in a contact that continues, leaving it unassigned.
     pub fn end_offer(&mut self, id: &ContactId, end: OfferEnd) {
         let now = self.now;
-        let with = self.c(id).with.clone().expect("a contact that is with an agent");
+        let with = self.c(id).with.clone().expect("the contact has an agent");
         let queue = self.c(id).queue.clone();
         let cool_down = self.queues[&queue].config.cool_down;
         let personal = matches!(
@@ -83,7 +83,7 @@ impl Model {
 
     /// Removes a contact from its agent.
     pub fn leave_desk(&mut self, id: &ContactId) {
-        let agent = self.c(id).with.clone().expect("a contact that is with an agent").agent;
+        let agent = self.c(id).with.clone().expect("the contact has an agent").agent;
         self.account(&agent);
         let contact = self.cm(id);
         contact.with = None;

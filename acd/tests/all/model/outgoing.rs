@@ -28,7 +28,7 @@ impl Model {
     pub fn call_customer(&mut self, who: &PrincipalId, command: AgentCommand) -> Outcome {
         let AgentCommand::Call { agent, epoch, contact: id, queue, number, attributes } = command
         else {
-            panic!("{command:?} is no call");
+            panic!("{command:?} is not a call command");
         };
         self.check_owner(who, agent.as_str())?;
         let what = (agent.clone(), queue.clone(), number.clone(), attributes.clone());

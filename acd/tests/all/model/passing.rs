@@ -215,9 +215,9 @@ impl Model {
         if before.with.as_ref().is_some_and(|with| with.token == token) {
             self.cm(id).notes = notes.written();
         } else {
-            self.earlier(id, token).expect("it is there").notes = None;
+            self.earlier(id, token).expect("the entry exists").notes = None;
             let new = notes.beyond(&self.c(id).all_notes()).written();
-            self.earlier(id, token).expect("it is there").notes = new;
+            self.earlier(id, token).expect("the entry exists").notes = new;
         }
         let notes = self.c(id).all_notes();
         let is_told = Notes::new(notes.as_str()).map(|_| notes != before.all_notes());
@@ -233,7 +233,9 @@ impl Model {
 
     pub fn tell_note(&mut self, id: &ContactId, subject: Option<Label>, resolved: Option<bool>) {
         let what = match subject {
-            None => ContactEvent::ResolvedSet { resolved: resolved.expect("it says something") },
+            None => {
+                ContactEvent::ResolvedSet { resolved: resolved.expect("the command sets a value") }
+            }
             Some(disposition) => match resolved {
                 Some(resolved) => ContactEvent::DispositionSet { disposition, resolved },
                 None => ContactEvent::SubjectSet { disposition },
@@ -324,7 +326,8 @@ impl Model {
     pub fn end_wrap_up(&mut self, agent: &AgentId, token: OfferToken) {
         self.account(agent);
         let passed_on = &mut self.am(agent).passed_on;
-        let at = passed_on.iter().position(|p| p.token == token).expect("it was passed on");
+        let at =
+            passed_on.iter().position(|p| p.token == token).expect("the contact was transferred");
         let ended = passed_on.remove(at);
         let spent = self.now.since(ended.since).0;
         let has_queue = self.queues.contains_key(&ended.queue);

@@ -247,7 +247,7 @@ impl Model {
         if !was_out && is_out(state) && self.version >= 2 {
             for other in self.sites.keys().filter(|other| *other != id).cloned().collect::<Vec<_>>()
             {
-                self.site_revised(&other).expect("it is there");
+                self.site_revised(&other).expect("the entry exists");
             }
         }
         if !was_out && is_out(state) {
@@ -338,7 +338,7 @@ impl Model {
                 self.drain_deadline(id, drain);
             }
             (_, Some(drain)) if drain.expiry <= now => self.lift_drain(id),
-            other => panic!("nothing is due of {id}: {other:?}"),
+            other => panic!("nothing is due for {id}: {other:?}"),
         }
     }
 

@@ -104,7 +104,7 @@ impl Model {
         if !contact.is_talking() || contact.orphaned && version < 3 {
             return;
         }
-        let before = contact.deadline.expect("a conversation has one");
+        let before = contact.deadline.expect("a conversation has a deadline");
         let deadline = if is_carried { before } else { before.min(sooner) };
         if contact.orphaned && deadline == before {
             return;
@@ -130,7 +130,7 @@ impl Model {
         let renewed = self.attended_in(self.queues[&contact.queue].config.handle_max);
         let sooner = self.attended_in(self.settings.orphan_after);
         if !agent_is_there && self.is_carried(id) && self.c(id).is_talking() {
-            let before = self.c(id).deadline.expect("a conversation has one");
+            let before = self.c(id).deadline.expect("a conversation has a deadline");
             if before <= sooner && before < renewed {
                 self.cm(id).deadline = Some(renewed);
             }

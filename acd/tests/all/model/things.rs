@@ -125,7 +125,7 @@ impl Contact {
             return self.about.clone();
         }
         let names = acd::record::customers(self.channel, &self.attributes);
-        let add = |all: Attributes, name| all.behind("customer", name).expect("room for a name");
+        let add = |all: Attributes, name| all.behind("customer", name).expect("the name fits");
         names.iter().map(String::as_str).fold(Attributes::default(), add)
     }
 

@@ -243,7 +243,7 @@ impl Model {
                 self.remember(id, Happened::Plain(Plain::Due));
                 self.return_to_queue(id);
             }
-            other => panic!("nothing to review of a contact that is {other:?}"),
+            other => panic!("nothing to review for a contact in state {other:?}"),
         }
     }
 
@@ -422,7 +422,7 @@ impl Model {
             }
             ClusterCommand::Isolated { .. }
             | ClusterCommand::EndIsland { .. }
-            | ClusterCommand::Adopt { .. } => unreachable!("islands have tests of their own"),
+            | ClusterCommand::Adopt { .. } => unreachable!("islands are tested separately"),
             ClusterCommand::BackUp { node, .. } => {
                 return match self.nodes.contains_key(&node) {
                     true => Ok(Reply::Done),

@@ -33,7 +33,7 @@ impl Model {
         if lists.iter().any(|list| list.is_empty()) {
             return lists.iter().all(|list| list.is_empty());
         }
-        let until = lists.iter().filter_map(|list| list.last()).min().expect("an end");
+        let until = lists.iter().filter_map(|list| list.last()).min().expect("an end time");
         let days = lists.map(|list| {
             let days = list.iter().filter(|day| **day > self.now && *day <= until);
             days.collect::<BTreeSet<_>>()
@@ -87,7 +87,7 @@ impl Model {
                 self.settings = settings.normalise()?;
                 self.revised(ObjectKind::Settings, "settings", revision)?;
             }
-            other => panic!("{other:?} extends nothing"),
+            other => panic!("{other:?} is not an extension"),
         }
         Ok(Reply::Done)
     }

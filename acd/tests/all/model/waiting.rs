@@ -202,8 +202,9 @@ impl Model {
         let came_as = self.c(id).channel;
         let contact = self.cm(id);
         if came_as == Channel::Outgoing {
-            let number = contact.attributes.value("to").expect("the number that was called");
-            contact.attributes = with_callback(&contact.attributes, &number).expect("room for it");
+            let number = contact.attributes.value("to").expect("the dialled number");
+            contact.attributes =
+                with_callback(&contact.attributes, &number).expect("the attributes fit");
         }
         contact.channel = Channel::Callback;
         contact.wait_deadline = deadline;

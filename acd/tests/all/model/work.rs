@@ -92,7 +92,7 @@ impl Model {
                 match command {
                     WorkCommand::Transfer { to, .. } => self.transfer(id, to),
                     WorkCommand::Consult { consult, to, .. } => self.consult(id, consult, to),
-                    _ => unreachable!("one of the two"),
+                    _ => unreachable!("expected a transfer or a consultation"),
                 }
             }
             _ if !contact.is_live() => Err(self.wrong_state(id)),
@@ -125,7 +125,7 @@ impl Model {
             WorkCommand::CallBackAt { callback, at, number, .. } => {
                 self.promise(id, callback, at, number)
             }
-            other => panic!("{other:?} is not answered"),
+            other => panic!("{other:?} is not handled"),
         }
     }
 

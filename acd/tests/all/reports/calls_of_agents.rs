@@ -99,7 +99,11 @@ fn outbound_call_stays_outbound_after_callback() {
     let records = [Record::Contact(Box::new(s.record("out").clone()))];
     let queues = by_id(&report(&s, &records, Subject::Queue, None));
     let support = s.centre.queue(&queue("support")).unwrap();
-    assert_eq!(queues["support"].contacts, QueueCounters::default(), "Anna's part is her call");
+    assert_eq!(
+        queues["support"].contacts,
+        QueueCounters::default(),
+        "Anna's share counts as her own call"
+    );
     assert_eq!(queues["support"].outgoing, support.outgoing.as_ref().unwrap().today);
     let counted = s.centre.queue(&queue("cards")).unwrap().metrics.today;
     assert_eq!((counted.answered, counted.callbacks), (1, 1));

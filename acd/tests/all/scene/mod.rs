@@ -286,8 +286,8 @@ impl Scene {
     pub fn refused(&mut self, who: &str, command: impl Into<Command>) -> Rejection {
         self.must("node-1", ClusterCommand::Tick);
         let before = self.state_hash();
-        let rejection = self.try_as(who, command).expect_err("must be refused");
-        assert_eq!(self.state_hash(), before, "a refused command leaves no trace");
+        let rejection = self.try_as(who, command).expect_err("the command must be rejected");
+        assert_eq!(self.state_hash(), before, "a rejected command leaves the state unchanged");
         rejection
     }
 
@@ -533,7 +533,11 @@ impl Scene {
     /// Ends the wrap-up of a contact that the agent has transferred.
     pub fn complete_passed_on(&mut self, who: &str, id: &str) {
         let passed_on = &self.centre.agent(&agent(who)).unwrap().passed_on;
-        let token = passed_on.iter().find(|p| p.contact.as_str() == id).expect("passed on").token;
+        let token = passed_on
+            .iter()
+            .find(|p| p.contact.as_str() == id)
+            .expect("the contact was transferred")
+            .token;
         let (contact, disposition, resolved) = (contact(id), None, None);
         self.must(who, WorkCommand::Complete { contact, token, disposition, resolved });
     }
@@ -576,7 +580,11 @@ impl Scene {
             ContactEvent::Offered { reason, .. } => Some(*reason),
             _ => None,
         };
-        self.history(id).into_iter().filter_map(reason).next_back().expect("it was offered")
+        self.history(id)
+            .into_iter()
+            .filter_map(reason)
+            .next_back()
+            .expect("the contact was offered")
     }
 
     /// Returns all audit entries.

@@ -147,7 +147,7 @@ fn overdue_deadlines_fire_in_same_order_after_restore() {
     let at = |s: &Centre, n: usize| s.contact(&contact(&format!("c{n}"))).map(|c| c.step);
     assert_eq!((at(&s.centre, 999), at(&s.centre, 1_000)), (Some(1), Some(0)));
     let twin = restored(&s.centre);
-    assert_eq!((at(&twin, 999), at(&twin, 1_000)), (Some(1), Some(0)), "nothing is fired anew");
+    assert_eq!((at(&twin, 999), at(&twin, 1_000)), (Some(1), Some(0)), "no timer fires twice");
     assert!(twin.next_deadline().unwrap() <= twin.now());
 
     let mut twins = Twins::of(s);

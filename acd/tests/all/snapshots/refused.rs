@@ -17,7 +17,7 @@ fn refused(bytes: &[u8]) -> String {
         // Reported before the rest of the snapshot is validated.
         Err(other @ Rejection::RulesUnknown { .. }) => other.to_string(),
         Err(other) => panic!("{other:?}"),
-        Ok(_) => panic!("a snapshot that is not one was restored"),
+        Ok(_) => panic!("an invalid snapshot was restored"),
     }
 }
 

@@ -13,7 +13,7 @@ const WEEK: &str = "weekly = { mon = [\"09:00-18:00\"] }\n";
 fn error(text: &str) -> (usize, String) {
     match CentreFile::parse(text).expect_err(text) {
         CentreFileError::Toml { line, message, .. } => (line, message),
-        other => panic!("another kind of error: {other}"),
+        other => panic!("unexpected error kind: {other}"),
     }
 }
 
@@ -137,11 +137,12 @@ fn constructed_entry_rejects_holiday_as_special_day() {
 
 #[test]
 fn reporting_days_have_single_source() {
-    let file = CentreFile::parse("[settings]\ntime_zone = \"Europe/Kyiv\"\n").expect("in order");
+    let file =
+        CentreFile::parse("[settings]\ntime_zone = \"Europe/Kyiv\"\n").expect("the input is valid");
     assert_eq!(CentreFile::parse(&file.to_toml().expect("writable")), Ok(file.clone()));
     // 2027-02-01T10:00:00Z
     let now = LogTime(1_801_476_000_000);
-    let objects = file.to_objects(now).expect("in order");
+    let objects = file.to_objects(now).expect("the input is valid");
     let Object::Settings(settings) = &objects[0] else { panic!("settings") };
     // 2027-02-01T00:00:00+02:00
     assert_eq!(settings.config.day_start(now), LogTime(1_801_432_800_000));

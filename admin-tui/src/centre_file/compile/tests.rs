@@ -256,11 +256,12 @@ fn calendar_holds_at_most_eight_openings_per_day() {
     // The previous night's opening adds one interval.
     let night = format!("{}, \"23:00-00:00\"", eight[1..].join(", "));
     let hours = format!("time_zone = \"UTC\"\n{}", daily(&night));
-    let error = compile(&entry(&hours), at("2026-03-01T00:00:00Z")).expect_err("too many");
+    let error =
+        compile(&entry(&hours), at("2026-03-01T00:00:00Z")).expect_err("the limit is exceeded");
     assert_eq!(error.to_string(), "no more than 3200 intervals of a calendar");
     let text = format!("[[calendar]]\nid = \"c\"\nname = \"c\"\n{hours}");
-    let file = CentreFile::parse(&text).expect("in order");
-    let error = file.to_commands(at("2026-03-01T00:00:00Z")).expect_err("too many");
+    let file = CentreFile::parse(&text).expect("the input is valid");
+    let error = file.to_commands(at("2026-03-01T00:00:00Z")).expect_err("the limit is exceeded");
     assert_eq!(
         error.to_string(),
         "calendar c: limit exceeded: at most 3200 intervals per calendar"
@@ -271,7 +272,7 @@ fn calendar_holds_at_most_eight_openings_per_day() {
 fn dates_beyond_log_time_are_rejected() {
     let hours = entry("time_zone = \"UTC\"\nweekly = { mon = [\"09:00-18:00\"] }\n");
     for from in [LogTime(limits::STAMP_MAX), LogTime(limits::STAMP_MAX + 1), LogTime(u64::MAX)] {
-        let error = compile(&hours, from).expect_err("too late");
+        let error = compile(&hours, from).expect_err("the date is out of range");
         assert!(matches!(error, Rejection::InvalidConfig { .. }), "{error}");
     }
     let utc: Zone = "UTC".parse().expect("a zone");

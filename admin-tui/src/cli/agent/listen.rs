@@ -147,7 +147,7 @@ mod tests {
         let node = Node::at_work();
         let agent = {
             let mut inside = node.inside();
-            let contact = ContactId::new("c-1").expect("an id");
+            let contact = ContactId::new("c-1").expect("a valid ID");
             let stage = inside.centre.contact(&contact).expect("live").stage;
             let with = stage.engagement().expect("an offer");
             let agent = inside.centre.tables().agent(with.agent).id().to_string();

@@ -268,7 +268,7 @@ mod tests {
         let row = row.expect("complete");
         assert_eq!(row.presence_text(), "not ready: lunch, then not ready: training (supervisor)");
         assert_eq!((row.activity_text(), &*row.doing), (row.presence_text(), "not-ready"));
-        assert_eq!(row.queues_text(), "general 2, sales 3", "those of the move");
+        assert_eq!(row.queues_text(), "general 2, sales 3", "the queues are those of the move");
         assert!(AgentRow::of(api::AgentStatus::default()).is_err());
         let row = AgentRow::of(api::AgentStatus {
             config: Some(stored::AgentConfig::default()),

@@ -193,7 +193,7 @@ mod tests {
         let acts = trail["acts"].as_array().expect("acts").iter();
         let moves: Vec<_> = acts
             .filter(|act| act["command"] == "agent move")
-            .map(|act| act["request"].as_str().expect("an id").to_owned())
+            .map(|act| act["request"].as_str().expect("a valid ID").to_owned())
             .collect();
         assert_eq!(moves.len(), 3);
         let act = &moves[0][..16];
@@ -207,7 +207,7 @@ mod tests {
             let is_it = |act: &&serde_json::Value| {
                 act["subject"].as_str().is_some_and(|subject| subject.starts_with(agent))
             };
-            acts.iter().find(is_it).expect("an act")["changed_by"].clone()
+            acts.iter().find(is_it).expect("an audit entry")["changed_by"].clone()
         });
         assert_eq!(serde_json::json!(changed), serde_json::json!([null, null, "olena"]));
         assert_eq!(run(&node, &format!("audit undo {act}")).error(), "E-NEEDS-YES");
@@ -226,8 +226,8 @@ mod tests {
         run(&node, "agent move olha --serve billing=2,general=1 --reason usual --yes").ok();
         run(&node, "agent move anna olha --to post --reason mail --yes").ok();
         let trail = run(&node, "audit list -o json").ok().json();
-        let last = trail["acts"].as_array().and_then(|acts| acts.last()).expect("an act");
-        let act = &last["request"].as_str().expect("an id")[..16];
+        let last = trail["acts"].as_array().and_then(|acts| acts.last()).expect("an audit entry");
+        let act = &last["request"].as_str().expect("a valid ID")[..16];
         run(&node, &format!("audit undo {act} --yes")).ok();
         let serves = |agent: &str| {
             let agent = AgentId::new(agent).expect("a slug");

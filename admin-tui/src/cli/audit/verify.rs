@@ -352,8 +352,8 @@ mod tests {
     fn rotated_files_verify_in_any_order() {
         let (node, lines) = exported(&[]);
         let mut oldest = GzEncoder::new(Vec::new(), flate2::Compression::fast());
-        oldest.write_all(lines[..2].concat().as_bytes()).expect("in memory");
-        let oldest = oldest.finish().expect("in memory");
+        oldest.write_all(lines[..2].concat().as_bytes()).expect("an in-memory write succeeds");
+        let oldest = oldest.finish().expect("an in-memory write succeeds");
         let (middle, newest) = (lines[1..4].concat(), lines[4..].concat());
         let all = verify(&node, &[b"", newest.as_bytes(), middle.as_bytes(), &oldest]);
         assert_eq!(all.ok().json()["verified"], 6);

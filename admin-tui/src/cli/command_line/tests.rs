@@ -34,7 +34,7 @@ fn commands() -> Vec<(Command, &'static str)> {
     let (expected, serial) = (None, Some(0xbeef));
     let (node, fewer) = (NodeId(2), true);
     let role = |role| SiteCommand::SetNodeRole { node, role, fewer, expected }.into();
-    let contact = |id: &str| ContactId::new(id).expect("an id");
+    let contact = |id: &str| ContactId::new(id).expect("a valid ID");
     let grade = |grade| Grade::new(grade).expect("a grade");
     let served = [("billing", 1), ("general", 2)];
     let queues = served.map(|(id, n)| Assignment { queue: queue(id), grade: grade(n) });
@@ -70,7 +70,7 @@ fn commands() -> Vec<(Command, &'static str)> {
         (
             SiteCommand::MoveNode {
                 node,
-                address: Address::new("lviv-2.example:7400").expect("an address"),
+                address: Address::new("lviv-2.example:7400").expect("a valid address"),
                 expected,
             }
             .into(),

@@ -324,7 +324,11 @@ mod tests {
             assert!(text.contains(line), "{line}: {text}");
         }
         let json = serde_json::to_value(&record).expect("JSON");
-        assert_eq!(json["way"].as_array().map(Vec::len), Some(5), "a later release wrote one");
+        assert_eq!(
+            json["way"].as_array().map(Vec::len),
+            Some(5),
+            "an entry written by a later release is included"
+        );
         assert_eq!(
             (&json["way"][2]["cause"], &json["way"][3]["agent"]),
             (&"rona".into(), &"borys".into())
@@ -370,7 +374,7 @@ mod tests {
         assert_eq!(
             text.matches("is still in wrap-up").count(),
             1,
-            "the others may be done: {text}"
+            "the other agents may have finished: {text}"
         );
         let json = serde_json::to_value(&record).expect("JSON");
         assert_eq!(json["way"][3]["count"], 12);

@@ -372,7 +372,7 @@ mod tests {
             let ran = node.run(&[&to_general[..], &["--yes"]].concat());
             assert_eq!(ran.error(), "E-PRECONDITION");
             assert!(ran.err.contains("the queue is closed and rejects such contacts"), "{ran:?}");
-            let contact = ContactId::new("c-3").expect("an id");
+            let contact = ContactId::new("c-3").expect("a valid ID");
             let sent = ContactCommand::Move { contact, to: queue("general") };
             let refused = node.inside().configure(sent).expect_err("closed");
             assert_eq!(refused.code(), "queue-closed");

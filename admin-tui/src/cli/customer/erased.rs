@@ -178,7 +178,7 @@ mod tests {
             node.run(&[&["customer", "erased", "--proof", CUSTOMER][..], more].concat())
         };
         node.run(&["customer", "erase", "+380447654321", "--yes"]).ok();
-        assert_eq!(proof(&[]).error(), "E-NOT-FOUND", "another one was");
+        assert_eq!(proof(&[]).error(), "E-NOT-FOUND", "a different customer was erased");
         node.run(&["customer", "erase", CUSTOMER, "--yes"]).ok();
         node.inside().boards.audit.clear();
         for is_lacking in [false, true] {

@@ -291,7 +291,7 @@ mod tests {
         // Retry, since a response may be late on a busy machine.
         assert!((0..10).any(|_| obstacle().is_none()));
         lviv.inside().fault = Fault::Unavailable;
-        let refused = obstacle().expect("only the node of Kyiv answers");
+        let refused = obstacle().expect("only the Kyiv node responds");
         assert_eq!(refused.code, ErrorCode::Precondition);
         assert!(refused.remedy.contains("log in at another site"), "{refused}");
     }

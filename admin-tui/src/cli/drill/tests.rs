@@ -27,8 +27,12 @@ fn three_cities() -> Node {
         let mut inside = node.inside();
         for id in ["lviv", "dnipro"] {
             let config = SiteConfig::new(city(id), label(id));
-            inside.configure(SiteCommand::Put { config, expected: None }).expect("an operator");
-            inside.configure(SiteCommand::AddNode { site: city(id) }).expect("an admin");
+            inside
+                .configure(SiteCommand::Put { config, expected: None })
+                .expect("the operator role suffices");
+            inside
+                .configure(SiteCommand::AddNode { site: city(id) })
+                .expect("the admin role suffices");
         }
         inside.boards.impact.queues.clear();
         inside.boards.impact.load_then_per_mille = Some(900);
@@ -67,14 +71,14 @@ fn drill_is_planned_started_aborted_and_reported() {
     assert_eq!((&begun["outcome"]["outcome"], &begun["id"]), (&"done".into(), &1.into()));
     {
         let inside = node.inside();
-        let drill = inside.centre.running_drill().expect("it goes on");
+        let drill = inside.centre.running_drill().expect("the operation continues");
         assert_eq!(drill.plan.objective, Some(label("nobody is lost")));
         assert_eq!(drill.reason, Some(label("twice a year")));
         let rule = StopRule { longest_wait: Some(Millis::minutes(1)), service_level: Some(80) };
         assert_eq!(drill.plan.stop, rule);
     }
     let again = run(&node, &["--no-wait"]);
-    assert_eq!(again.error(), "E-REFUSED", "the board of this node does not know of it");
+    assert_eq!(again.error(), "E-REFUSED", "this node's dashboard snapshot lacks the drill");
     assert!(again.err.contains("drill-running"), "{}", again.err);
 
     let unexplained = node.run(&["drill", "abort", "1", "--yes"]);
@@ -161,7 +165,8 @@ fn drill_prompts_for_duration_and_objective() {
     let cli::Command::Drill(verb) = &cli.command else { panic!() };
     let answers = vec!["soon", "30s", "nobody is lost", "lviv", "twice a year"].into_iter();
     let mut person = Person { answers, asked: Vec::new() };
-    let begun = verb.run(&cli.options, &mut person, &mut std::io::sink()).expect("it begins");
+    let begun =
+        verb.run(&cli.options, &mut person, &mut std::io::sink()).expect("the operation starts");
     assert_eq!(begun.failure, None);
     assert!(
         person.asked[1].starts_with("expected a duration from 10s to 1h. Duration"),
@@ -169,7 +174,7 @@ fn drill_prompts_for_duration_and_objective() {
         person.asked
     );
     let inside = node.inside();
-    let plan = &inside.centre.running_drill().expect("it goes on").plan;
+    let plan = &inside.centre.running_drill().expect("the operation continues").plan;
     assert_eq!(plan.duration, Millis::seconds(30));
     assert_eq!(plan.objective, Some(label("nobody is lost")));
 }
@@ -275,12 +280,14 @@ fn island_drill_reports_activity_during_partition() {
     );
     let config = SiteConfig::new(city("lviv"), label("lviv"));
     let options = SiteOptions { island: Some(Millis::seconds(10)), ..SiteOptions::default() };
-    node.inside().configure(Put::new(WholeSite { config, options })).expect("an operator");
+    node.inside()
+        .configure(Put::new(WholeSite { config, options }))
+        .expect("the operator role suffices");
     let begun = run(&node, &["--island", "--no-wait", "-o", "json"]).ok().json();
     is_documented(&begun);
     assert_eq!(begun["plan"]["island"], true);
 
-    let began = node.inside().centre.running_drill().expect("it goes on").started;
+    let began = node.inside().centre.running_drill().expect("the operation continues").started;
     let (site, after, front_ends) = (city("lviv"), Seq(1), Vec::new());
     let island = Island { epoch: 7, site, began, index: 1, after, front_ends };
     let (drawn, part, last, items) = (Seq(9), 0, true, Vec::new());
@@ -313,7 +320,7 @@ fn waiting_prints_report_and_exit_code_signals_abort() {
         threads.spawn(|| {
             let begun = wall_time();
             while node.inside().centre.running_drill().is_none() {
-                assert!(wall_time().since(begun) < Millis::minutes(1), "it never began");
+                assert!(wall_time().since(begun) < Millis::minutes(1), "the drill never started");
                 std::thread::sleep(std::time::Duration::from_millis(10));
             }
             let abort =
@@ -321,7 +328,7 @@ fn waiting_prints_report_and_exit_code_signals_abort() {
             node.inside()
                 .apply(Submission::new(principal("node-1"), abort.into()))
                 .expect("a node");
-            node.inside().configure(config.clone()).expect("time goes on");
+            node.inside().configure(config.clone()).expect("time advances");
             close(&node, Some(true));
         });
         let ran = run(&node, &["-o", "json"]);

@@ -106,7 +106,7 @@ mod tests {
     /// Parses a query at 14:00 on 2026-12-21 in Kyiv.
     fn parsed(line: &str) -> (String, Option<SearchPeriod>) {
         let words: Vec<_> = line.split('|').map(str::to_owned).collect();
-        let zone = TimeZone::get("Europe/Kyiv").expect("it is built in");
+        let zone = TimeZone::get("Europe/Kyiv").expect("the time zone is built in");
         let Remembered { words, time } = Remembered::parse(&words, 1_797_854_400_000, &zone);
         (words.join(" "), time)
     }
@@ -121,8 +121,12 @@ mod tests {
         assert_eq!((time.from_ms, time.to_ms), (at_ms - 5 * MINUTE, at_ms + 6 * MINUTE));
         let at = |line: &str| parsed(line).1.and_then(|time| time.at_ms);
         let day = 24 * 60 * MINUTE;
-        assert_eq!(at("10:42 0138"), Some(at_ms), "in one argument");
-        assert_eq!(at("18:42"), Some(at_ms + 8 * 60 * MINUTE - day), "it has not come today");
+        assert_eq!(at("10:42 0138"), Some(at_ms), "both terms are in one argument");
+        assert_eq!(
+            at("18:42"),
+            Some(at_ms + 8 * 60 * MINUTE - day),
+            "a time later than now means yesterday"
+        );
         for yesterday in ["yesterday|10:42", "10:42|вчора", "2026-12-20|10:42"] {
             assert_eq!(at(yesterday), Some(at_ms - day), "{yesterday}");
         }

@@ -18,7 +18,7 @@ fn agents_queues_and_codes_match_by_substring() {
     codes::register_codes(|| vec!["E-DISK", "stale-revision"]);
     let node = Node::at_work();
     let hit = |kind: &str, id: &str| vec![(kind.to_owned(), id.to_owned())];
-    assert_eq!(found(&node, &["Анна"]), hit("agent", "anna"), "in the other script");
+    assert_eq!(found(&node, &["Анна"]), hit("agent", "anna"), "the search matches across scripts");
     assert_eq!(found(&node, &["gener"]), hit("queue", "general"));
     {
         let mut inside = node.inside();
@@ -29,7 +29,7 @@ fn agents_queues_and_codes_match_by_substring() {
     assert!(closed.contains("closed until 2027-02-01 10:00:00Z"), "{closed}");
     assert_eq!(found(&node, &["e-disk"]), hit("code", "E-DISK"));
     assert_eq!(found(&node, &["site-lo"]), hit("code", "site-lost"));
-    assert_eq!(found(&node, &["anna", "general"]), [], "all words must fit");
+    assert_eq!(found(&node, &["anna", "general"]), [], "all words must match");
     let nothing = node.run(&["find", "nobody"]).ok().out;
     assert!(nothing.starts_with("no results; add a day to search further back"), "{nothing}");
     let told = node.run(&["find", "anna"]).ok().out;

@@ -222,7 +222,7 @@ mod tests {
         let listed = node.run(&["identity", "key", "list", "-o", "json"]).ok().json();
         is_documented(&listed);
         assert_eq!(listed["keys"][0]["id"], added["id"]);
-        assert!(!listed.to_string().contains(secret.reveal()), "it is shown once");
+        assert!(!listed.to_string().contains(secret.reveal()), "the secret is shown only once");
         let people = node.run(&["identity", "ssh-key", "list", "-o", "json"]).ok().json();
         assert_eq!(people["ssh_keys"].as_array().map(Vec::len), Some(0));
 

@@ -261,7 +261,7 @@ mod tests {
         let password = PasswordHash::new("$argon2id$v=19$m=19456,t=2,p=1$c2FsdA$aGFzaA").ok();
         let choose = DutyCommand::SetPassword { invitation, password };
         let choose = Submission::new(principal("vera"), choose.into());
-        node.inside().apply(choose).expect("it is good");
+        node.inside().apply(choose).expect("the credential is valid");
         let listed = node.run(&["identity", "list", "-o", "json"]).ok().json();
         is_documented(&listed);
         let delete = ["identity", "delete-password", "vera"];

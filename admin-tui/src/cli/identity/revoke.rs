@@ -182,6 +182,10 @@ mod tests {
             assert_eq!(serial(start, &row).unwrap_err().code, ErrorCode::NotFound, "{start}");
         }
         let unlisted = format!("{:032x}", 9);
-        assert_eq!(serial(&unlisted, &row).unwrap(), 9, "one that was made elsewhere, written out");
+        assert_eq!(
+            serial(&unlisted, &row).unwrap(),
+            9,
+            "an unlisted certificate is selected by its full serial number"
+        );
     }
 }

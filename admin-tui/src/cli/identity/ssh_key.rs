@@ -315,7 +315,8 @@ mod tests {
         let cli = Cli::try_parse_from(line).expect("proper");
         let cli::Command::Identity(IdentityVerb::SshKey(verb)) = &cli.command else { panic!() };
         let mut person = Person("no", String::new());
-        let refused = verb.run(&cli.options, &mut person).expect_err("it was a no");
+        let refused =
+            verb.run(&cli.options, &mut person).expect_err("the confirmation was declined");
         assert_eq!(refused.code, ErrorCode::NotConfirmed);
         assert!(person.1.ends_with("Revoke key vera@laptop of vera? [y/N]"), "{}", person.1);
         assert_eq!(node.inside().centre.ssh_keys().len(), 1);

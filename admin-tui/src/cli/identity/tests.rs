@@ -52,7 +52,7 @@ fn identity_file_is_private_and_has_own_key() {
     assert_eq!(mode, 0o600);
     let vera = Identity::load(&file).expect("an identity");
     assert_eq!(vera.principal.as_str(), "vera");
-    assert_eq!(vera.endpoints, [node.address.to_string()], "whom to ask is in it");
+    assert_eq!(vera.endpoints, [node.address.to_string()], "the identity contains the endpoints");
     assert_eq!(format!("{:032x}", vera.serial.expect("short")), json["serial"]);
     run_as(&file, &["cluster", "status"]).ok();
     let Some((Command::Identity(command), reason)) = node.inside().commands.last().cloned() else {
@@ -80,7 +80,7 @@ fn new_identity_lists_all_nodes() {
     issue(&node, "vera", &file, &[]).ok();
     assert_eq!(named(), [&*own, "lviv-1.example:7400", "kyiv-2.example:7400"]);
     issue(&node, "vera", &file, &["--replace", "--endpoint", &own]).ok();
-    assert_eq!(named(), [&*own], "the operator has named it");
+    assert_eq!(named(), [&*own], "the operator specified the endpoint");
 }
 
 #[test]
@@ -89,7 +89,7 @@ fn existing_file_is_overwritten_only_with_replace() {
     let file = node.file("there", "something");
     assert_eq!(issue(&node, "vera", &file, &[]).error(), "E-PRECONDITION");
     assert_eq!(std::fs::read_to_string(&file).expect("there"), "something");
-    assert!(node.inside().commands.is_empty(), "nobody was asked");
+    assert!(node.inside().commands.is_empty(), "no request was sent");
     issue(&node, "vera", &file, &["--replace"]).ok();
     Identity::load(&file).expect("an identity");
     let nowhere = file.with_file_name("no-folder").join("vera");
@@ -111,7 +111,7 @@ fn interrupted_issue_resumes_with_same_key() {
     assert_eq!(other.error(), "E-PRECONDITION");
     let json = issue(&node, "vera", &file, &[]).ok().json();
     assert_eq!(json["serial"], format!("{:032x}", listed[0].serial));
-    assert_eq!(holder(&node, "vera").certificates, listed, "it is listed once");
+    assert_eq!(holder(&node, "vera").certificates, listed, "the certificate is listed once");
 }
 
 #[test]
@@ -142,7 +142,7 @@ fn rejected_issue_leaves_no_key_behind() {
     node.inside().authority = None;
     let elsewhere = issue(&node, "vera", &file, &[]);
     assert!(elsewhere.err.contains("authority-elsewhere"), "{elsewhere:?}");
-    assert!(pending.exists(), "somebody may bring the key");
+    assert!(pending.exists(), "the pending file is kept until the CA key is available");
 }
 
 #[test]
@@ -233,7 +233,9 @@ fn list_shows_sessions_with_origin_and_expiry() {
         let session = Some(NewSession { key, expires, ssh_key: None, vouched: false });
         let way = Label::new("ssh from 10.0.0.1").expect("a label");
         let sign_in = DutyCommand::SignIn { way, session };
-        node.inside().apply(Submission::new(principal(ADMIN), sign_in.into())).expect("an admin");
+        node.inside()
+            .apply(Submission::new(principal(ADMIN), sign_in.into()))
+            .expect("the admin role suffices");
     }
     let json = node.run(&["identity", "list", "-o", "json"]).ok().json();
     is_documented(&json);

@@ -152,16 +152,16 @@ mod tests {
         let nodes = vec![node(1, "kyiv-1:7400"), node(2, "lviv-1:7400")];
         let mut cluster = api::ClusterStatus { nodes, ..api::ClusterStatus::default() };
         let obstacle = |cluster: &api::ClusterStatus, to: &str| {
-            let to = Address::new(to).expect("an address");
-            AddressChangePlan::of(cluster, 2, &to).expect("it is there").taken(cluster)
+            let to = Address::new(to).expect("a valid address");
+            AddressChangePlan::of(cluster, 2, &to).expect("the entry exists").taken(cluster)
         };
-        let refused = obstacle(&cluster, "kyiv-1:7400").expect("node 1 is there");
+        let refused = obstacle(&cluster, "kyiv-1:7400").expect("node 1 already uses the address");
         assert!(refused.why.contains("node 1"), "{refused}");
-        assert!(obstacle(&cluster, "lviv-1:7400").is_none(), "it is there itself");
+        assert!(obstacle(&cluster, "lviv-1:7400").is_none(), "the address is the node's own");
         assert!(obstacle(&cluster, "kyiv-1:7401").is_none());
         cluster.nodes[0].leaving = true;
-        assert!(obstacle(&cluster, "kyiv-1:7400").is_none(), "node 1 is on its way out");
-        let there = Address::new("a:1").expect("an address");
+        assert!(obstacle(&cluster, "kyiv-1:7400").is_none(), "node 1 is leaving");
+        let there = Address::new("a:1").expect("a valid address");
         assert_eq!(
             AddressChangePlan::of(&cluster, 9, &there).expect_err("none").code,
             ErrorCode::NotFound

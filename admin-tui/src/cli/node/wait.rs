@@ -262,7 +262,8 @@ mod tests {
     #[test]
     fn restart_waits_for_node_and_enough_voters() {
         let look = CatchUpTarget { wanted: 100, since: Duration::from_secs(2) };
-        let missing = |all: &[(u64, u64)]| look.missing(&nodes(all), Some(3)).expect("it is there");
+        let missing =
+            |all: &[(u64, u64)]| look.missing(&nodes(all), Some(3)).expect("the entry exists");
         // Under load, no node has applied everything.
         assert_eq!(missing(&[(130, 10), (121, 900), (104, 700)]), None);
         let silent = missing(&[(130, 10), (121, 900), (104, 3_500)]);
@@ -271,7 +272,7 @@ mod tests {
         assert_eq!(
             old.as_deref(),
             Some("node 3 has not reported a new status yet"),
-            "before its restart"
+            "the report predates the node's restart"
         );
         let behind = missing(&[(130, 10), (121, 900), (60, 700)]);
         assert_eq!(behind.as_deref(), Some("node 3 has applied 60 of 100 log entries"));
@@ -283,7 +284,7 @@ mod tests {
         assert_eq!(nobody.code, ErrorCode::NotFound);
         // If no node is named, all must catch up.
         let of_all =
-            |all: &[(u64, u64)]| look.missing(&nodes(all), None).expect("no node is meant");
+            |all: &[(u64, u64)]| look.missing(&nodes(all), None).expect("no node is specified");
         assert_eq!(of_all(&[(130, 10), (121, 900), (104, 700)]), None);
         let behind = of_all(&[(130, 10), (90, 900), (104, 700), (101, 1), (101, 1)]);
         assert_eq!(behind.as_deref(), Some("node 2 has applied 90 of 100 log entries"));

@@ -367,7 +367,8 @@ mod tests {
     fn configuration_field_names_are_not_translated() {
         let (id, name) = (QueueId::new("billing"), Label::new("Billing"));
         let config = QueueConfig::new(id.expect("a slug"), name.expect("a label"));
-        let written = Written::of(&WholeQueue::from(config).into()).expect("it can be written");
+        let written =
+            Written::of(&WholeQueue::from(config).into()).expect("the value can be written");
         let fields = |language: Language| {
             let text = language.within(|| configuration(&written));
             let (_, fields) = text.split_once('\n').expect("a heading");

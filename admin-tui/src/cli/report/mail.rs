@@ -207,7 +207,7 @@ mod tests {
         assert_eq!(encoded_words("Reports"), "Reports");
         let told = encoded_words("Звіти контакт-центру за вчорашній день");
         let words = told.split("\n ").map(|word| {
-            assert!(word.len() <= 75, "RFC 2047 allows no more: {word}");
+            assert!(word.len() <= 75, "exceeds the RFC 2047 length limit: {word}");
             let word = word.strip_prefix("=?utf-8?B?").and_then(|word| word.strip_suffix("?="));
             String::from_utf8(BASE64.decode(word.unwrap().as_bytes()).unwrap()).unwrap()
         });

@@ -331,7 +331,7 @@ mod tests {
     use super::*;
 
     fn kyiv(now_ms: u64) -> Clock {
-        Clock { now_ms, zone: "Europe/Kyiv".parse().expect("it is built in") }
+        Clock { now_ms, zone: "Europe/Kyiv".parse().expect("the time zone is built in") }
     }
 
     #[test]
@@ -340,7 +340,11 @@ mod tests {
         let ms = |text: &str| clock.ms(parse_moment(text).expect(text));
         assert_eq!(ms("2026-12-21T12:00:00Z"), 1_797_854_400_000);
         assert_eq!(ms("2026-12-21T14:00"), 1_797_854_400_000);
-        assert_eq!(ms("2026-12-21"), 1_797_804_000_000, "two hours before that of UTC");
+        assert_eq!(
+            ms("2026-12-21"),
+            1_797_804_000_000,
+            "local midnight is two hours before UTC midnight"
+        );
         assert_eq!(ms("7d"), 1);
         assert_eq!(clock.text(1_797_854_400_000), "2026-12-21 14:00");
         let now_ms = 1_797_890_400_000; // Midnight in Kyiv; still the previous day in UTC.
@@ -350,7 +354,7 @@ mod tests {
         for wrong in ["tomorrow", "21.12.2026", "2026-13-01", "0s", "", "Z"] {
             assert!(parse_moment(wrong).is_err(), "{wrong}");
         }
-        assert_eq!(ms("1912-01-01"), 0, "before there was log time");
+        assert_eq!(ms("1912-01-01"), 0, "dates before the epoch clamp to zero");
     }
 
     #[test]
@@ -362,7 +366,11 @@ mod tests {
             assert_eq!((clock.text(at).as_str(), ms(text)), (text, at));
         }
         assert_eq!(ms("2026-10-25T03:30"), first);
-        assert_eq!(ms("2026-10-24T21:30-03:00"), first, "also of another time zone");
+        assert_eq!(
+            ms("2026-10-24T21:30-03:00"),
+            first,
+            "an offset of another time zone is accepted"
+        );
     }
 
     #[test]

@@ -108,7 +108,7 @@ fn ring(node: &Node) {
     let mut inside = node.inside();
     let mut must = |who: &str, command: Command| {
         let done = inside.apply(Submission::new(principal(who), command));
-        done.expect("carried out")
+        done.expect("the command is applied")
     };
     let queue = QueueId::new("post").expect("a slug");
     let agent = AgentId::new("anna").expect("a slug");
@@ -139,7 +139,7 @@ fn ring(node: &Node) {
     let Reply::LoggedIn { epoch, .. } = must("anna", log_in.into()) else { panic!() };
     must("anna", AgentCommand::Ready { agent, epoch }.into());
     let enqueue = Enqueue {
-        contact: ContactId::new("mail").expect("an id"),
+        contact: ContactId::new("mail").expect("a valid ID"),
         queue,
         channel: Channel::Email,
         priority: Priority::new(0).expect("a priority"),
@@ -242,7 +242,7 @@ fn dry_run_changes_nothing() {
     }
     assert_eq!(sent(&node), []);
     // Each plan reads the state and a preview. Declaring a site lost also reads the feature level.
-    assert_eq!(node.inside().linearizable, 18, "a plan is made from what is true now");
+    assert_eq!(node.inside().linearizable, 18, "a plan uses linearizable reads");
 }
 
 #[test]
@@ -322,7 +322,7 @@ fn stale_plan_reports_what_changed() {
     );
     assert!(failure.why.ends_with("; petro: site drain kyiv (new switches)"), "{failure}");
     assert!(failure.remedy.starts_with("check the current state with "), "{failure}");
-    assert_eq!(sent(&node).len(), 2, "and it is not tried once more");
+    assert_eq!(sent(&node).len(), 2, "the command is not retried");
 
     // Pass the expected revision of an earlier plan.
     let late = node.run(&["site", "return", "kyiv", "--expected", "1", "--yes", "--reason", "x"]);
@@ -449,7 +449,11 @@ fn site_is_declared_lost_and_returns() {
         lost.out
     );
     assert!(lost.out.contains("5 contacts lose their ingress"), "{}", lost.out);
-    assert!(!lost.out.contains("ASTERISK"), "these rules leave no callbacks: {}", lost.out);
+    assert!(
+        !lost.out.contains("ASTERISK"),
+        "this feature level leaves no callbacks behind: {}",
+        lost.out
+    );
     assert_eq!(state(&node), "lost");
     // An operator has confirmed that the site's Asterisk is off.
     let again = |version| {
@@ -458,7 +462,7 @@ fn site_is_declared_lost_and_returns() {
         node.run(&give_up)
     };
     let refused = again(2);
-    assert_eq!(refused.error(), "E-PRECONDITION", "that is no part of these rules");
+    assert_eq!(refused.error(), "E-PRECONDITION", "not supported at this feature level");
     assert!(refused.err.contains("the site is already marked as lost"), "{}", refused.err);
     let gone = again(3).ok();
     assert!(gone.out.contains("MAKE SURE THAT THIS SITE'S ASTERISK IS SHUT DOWN"), "{}", gone.out);
@@ -479,12 +483,12 @@ fn site_is_declared_lost_and_returns() {
 fn drained_site_can_be_declared_lost() {
     let node = Node::start();
     let give_up = ["site", "failover", "kyiv", "--unplanned", "--reason", "fire", "--yes"];
-    assert_eq!(node.run(&give_up).error(), "E-PRECONDITION", "its nodes have work");
+    assert_eq!(node.run(&give_up).error(), "E-PRECONDITION", "the site's nodes are still in use");
     drained(&node, &[]).ok();
     let lost = node.run(&give_up).ok();
     assert!(
         !lost.out.contains("returns to service automatically"),
-        "its drain stands: {}",
+        "the site's drain remains in effect: {}",
         lost.out
     );
     assert_eq!(state(&node), "lost");
@@ -518,19 +522,19 @@ fn wait_reports_drain_progress() {
     let mut cancelled = Person::who_answers(&[], || {
         let site = SiteId::new("kyiv").expect("a slug");
         let cancel = SiteCommand::CancelDrain { site, expected: None };
-        node.inside().configure(cancel).expect("an operator");
+        node.inside().configure(cancel).expect("the operator role suffices");
     });
     let answer = run_at(&node, &wait, &mut cancelled).1.expect("told");
-    let failure = answer.failure.expect("it is not drained");
+    let failure = answer.failure.expect("the site is not drained");
     assert_eq!(failure.code, ErrorCode::NotDrained);
     assert!(failure.why.contains("the site is active"), "{failure}");
     assert!(cancelled.seen.starts_with("kyiv: 1 offered, 2 in conversation"), "{}", cancelled.seen);
 
     let shown = node.run(&["site", "show", "kyiv", "-o", "json"]);
-    assert_eq!(shown.error(), "E-NOT-FOUND", "the board of this node has no sites");
+    assert_eq!(shown.error(), "E-NOT-FOUND", "this node's dashboard snapshot has no sites");
     let mut done = Person::who_answers(&[], || {
         let mut inside = node.inside();
-        let contact = ContactId::new("mail").expect("an id");
+        let contact = ContactId::new("mail").expect("a valid ID");
         let with = inside.centre.contact(&contact).and_then(|c| c.stage.engagement());
         let token = with.expect("offered").token;
         let decline = WorkCommand::Decline { contact, token };

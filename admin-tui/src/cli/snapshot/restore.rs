@@ -202,7 +202,7 @@ mod tests {
         };
         assert_eq!(list(None, Some("erased.txt")).as_deref(), Some("erased.txt"));
         assert_eq!(list(None, Some("none")).as_deref(), Some("/dev/null"));
-        assert_eq!(list(None, Some("")), None, "it warns, and goes on");
+        assert_eq!(list(None, Some("")), None, "the command warns and continues");
         assert_eq!(list(None, None), None);
         assert_eq!(list(Some("a.txt"), Some("b.txt")).as_deref(), Some("a.txt"));
     }

@@ -199,7 +199,7 @@ mod tests {
 
     fn words(told: &[Told<'_>]) -> Vec<String> {
         let lines = lines(told, false);
-        assert_eq!(lines.len(), 6, "each direction has its line: {lines:?}");
+        assert_eq!(lines.len(), 6, "each direction has its own link: {lines:?}");
         LinkRow::pairs(&lines).into_iter().map(|pair| pair.words).collect()
     }
 
@@ -228,7 +228,10 @@ mod tests {
         assert_eq!(summary(&OF_KYIV), "kyiv – 12ms – odesa, kyiv – 9ms – lviv");
         let told = [&OF_KYIV[..], &[("lviv", "odesa", None)]].concat();
         assert_eq!(summary(&told), "lviv × odesa, kyiv – 12ms – odesa, kyiv – 9ms – lviv");
-        assert!(summary(&OF_KYIV[2..]).starts_with("kyiv ? lviv"), "own lines are never left out");
+        assert!(
+            summary(&OF_KYIV[2..]).starts_with("kyiv ? lviv"),
+            "the node's own links are never omitted"
+        );
     }
 
     #[test]

@@ -363,8 +363,12 @@ mod tests {
             ]
         );
         nodes.push(node(5, "odesa", false, None));
-        assert_eq!(texts(&nodes)[3].0, "learner → voter", "five may vote now");
-        assert_eq!(texts(&nodes[..2])[1], text("voter", "+180003ms"), "who is wrong?");
+        assert_eq!(texts(&nodes)[3].0, "learner → voter", "five voters are now possible");
+        assert_eq!(
+            texts(&nodes[..2])[1],
+            text("voter", "+180003ms"),
+            "the faulty clock cannot be identified"
+        );
     }
 
     #[test]
@@ -397,7 +401,11 @@ mod tests {
         assert_eq!((own.state, own.applied, own.lag), ("leading", Some(100), Some(5)));
         let alone = Freshness { age_ms: Some(8_000), ..freshness() };
         let old = api::NodeStatus { node: 1, member: true, leads: true, ..Default::default() };
-        assert_eq!(NodeRow::of(old, &alone).state, "leaderless", "a leader that nobody answers");
+        assert_eq!(
+            NodeRow::of(old, &alone).state,
+            "leaderless",
+            "a leader without a quorum is shown as leaderless"
+        );
         let halted = Freshness { halted: Some("diverged".into()), ..freshness() };
         let own = api::NodeStatus { node: 1, leads: true, ..api::NodeStatus::default() };
         assert_eq!(NodeRow::of(own, &halted).state, "halted");

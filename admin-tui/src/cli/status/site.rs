@@ -296,7 +296,7 @@ mod tests {
         assert_eq!(
             (row.state, row.short_state()),
             ("active", "no nodes"),
-            "programs read the same"
+            "the machine-readable state is unchanged"
         );
     }
 

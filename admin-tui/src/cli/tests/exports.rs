@@ -50,7 +50,7 @@ fn written(node: &Node, report: &str) -> Option<Vec<Vec<Row>>> {
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/read_reports.py");
     let mut read = Command::new("python3");
     let read = read.arg(script).args(files).env("PYTHONPATH", &libraries).output();
-    let read = read.expect("python3 is there");
+    let read = read.expect("python3 is installed");
     assert!(read.status.success(), "{}", String::from_utf8_lossy(&read.stderr));
     let lines = str::from_utf8(&read.stdout).expect("UTF-8").lines();
     Some(lines.map(|line| serde_json::from_str(line).expect("JSON")).collect())
@@ -161,6 +161,6 @@ fn exported_file_is_not_world_readable() {
     let node = in_kyiv();
     let file = node.file("other.csv", "").with_file_name("contacts.csv");
     node.run(&["report", "contacts", "--file", &file.display().to_string()]).ok();
-    let mode = fs::metadata(&file).expect("it was written").permissions().mode();
+    let mode = fs::metadata(&file).expect("the file was written").permissions().mode();
     assert_eq!(mode & 0o607, 0o600, "{mode:o}");
 }

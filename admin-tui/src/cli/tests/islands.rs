@@ -42,7 +42,7 @@ fn serving() -> api::IslandStatus {
 fn lose_kyiv(node: &Node) {
     let state = stored::SiteState { state: Some(State::Lost(Lost {})) };
     let mut inside = node.inside();
-    let cluster = inside.boards.cluster.as_mut().expect("set before");
+    let cluster = inside.boards.cluster.as_mut().expect("the value was set earlier");
     cluster.sites[0].state = Some(state);
     cluster.alarms.push(stored::Alarm {
         id: "island:kyiv".into(),
@@ -159,7 +159,7 @@ fn operator_forbids_island_before_it_starts() {
     let node = node();
     let forbid = ["node", "island", "forbid", "--yes", "--reason", "the phones are dead, too"];
     node.inside().boards.island = Some(api::GetIslandResponse { heard_ms: Some(200), ..cut_off() });
-    assert_eq!(node.run(&forbid).error(), "E-PRECONDITION", "the cluster serves the city");
+    assert_eq!(node.run(&forbid).error(), "E-PRECONDITION", "the cluster serves the site");
     node.inside().boards.island = Some(cut_off());
     let told = node.run(&forbid).ok().out;
     assert!(told.contains("THE SITE'S CALLERS ARE NOT SERVED"), "{told}");

@@ -33,7 +33,7 @@ fn client_fails_over_from_dead_or_hung_node() {
     let identity = second.identity(ADMIN, &[first.address, second.address]);
     let endpoint = first.kill().to_string();
     let status = ["cluster", "status", "-o", "json"];
-    assert_eq!(run_as(&identity, &status).ok().json()["freshness"]["node"], 2, "it is gone");
+    assert_eq!(run_as(&identity, &status).ok().json()["freshness"]["node"], 2, "the node is down");
     let status = ["cluster", "status", "--timeout", "1s", "--endpoint", &endpoint];
     let ran = run_as(&second.identity(ADMIN, &[]), &status);
     assert_eq!(ran.error(), "E-UNAVAILABLE");
@@ -72,7 +72,7 @@ fn halted_or_partitioned_node_is_last_resort() {
         "{}",
         ran.out
     );
-    assert!(ran.out.contains("halted"), "its row says so, too: {}", ran.out);
+    assert!(ran.out.contains("halted"), "the node's row shows the state too: {}", ran.out);
     let json = run_as(&identity, &["node", "list", "-o", "json"]).ok().json();
     assert_eq!(json["nodes"][0]["state"], "halted");
 }
@@ -103,7 +103,11 @@ fn status_reports_missing_quorum() {
         assert!(!told.out.contains("leader node"), "{}", told.out);
         let sites = node.run(&["site", "list", "-o", "json"]).ok().json();
         let silent = |at: usize| sites["sites"][at]["silent"].clone();
-        assert_eq!((silent(0), silent(1)), (false.into(), true.into()), "as the nodes are heard");
+        assert_eq!(
+            (silent(0), silent(1)),
+            (false.into(), true.into()),
+            "the flags match the nodes' reachability"
+        );
         if let Some(cluster) = &mut node.inside().boards.cluster {
             cluster.alarms.clear();
         }
@@ -353,7 +357,7 @@ fn replay_cluster_dates_certificate_locally_and_reports_skew() {
     let refused = node.run(&issue);
     assert_eq!(refused.error(), "E-REFUSED");
     let (_, clock) = refused.err.split_once("this machine's clock is ").expect("named");
-    let (seconds, rest) = clock.split_once(" s ").expect("by how much");
+    let (seconds, rest) = clock.split_once(" s ").expect("the clock offset is shown");
     assert!(rest.starts_with("behind the cluster's"), "{}", refused.err);
     // Allow for the response time.
     assert!((540..=660).contains(&seconds.parse::<u64>().expect("a number")), "{seconds}");

@@ -83,7 +83,7 @@ fn file_has_all_four_service_levels() {
         ("service_level_answered", "0.75"),
     ];
     let at = columns.iter().position(|column| *column == later[0]).expect("a column");
-    assert_eq!(columns[at..at + 3], later, "the others keep their places: {columns:?}");
+    assert_eq!(columns[at..at + 3], later, "the other columns keep their positions: {columns:?}");
 }
 
 #[test]
@@ -244,7 +244,7 @@ fn last_contacts_are_read_without_earlier_pages() {
     let contacts = json["contacts"].as_array().expect("a list");
     let ids: Vec<_> = contacts.iter().filter_map(|contact| contact["contact"].as_str()).collect();
     assert_eq!((ids.len(), ids[0], ids[99]), (100, "c-150", "c-249"));
-    assert_eq!(node.inside().linearizable, 2, "the cluster's time zone, and one page");
+    assert_eq!(node.inside().linearizable, 2, "one read for the time zone and one for the page");
     assert_eq!(json["more"], true);
     let told = |last: &str| node.run(&["report", "contacts", "--last", last]).ok().out;
     assert!(told("100").contains("There may be earlier contacts"));

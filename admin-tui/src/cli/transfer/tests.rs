@@ -144,7 +144,7 @@ fn scripts_get_json_and_need_no_terminal() {
     assert!(json["index"].as_u64().is_some_and(|index| index > 0), "{json}");
     let reference = include_str!("../../../../docs/cli.md");
     for field in json.as_object().expect("an object").keys() {
-        assert!(reference.contains(&format!("`{field}`")), "no word of `{field}`");
+        assert!(reference.contains(&format!("`{field}`")), "`{field}` is not documented");
     }
 }
 
@@ -203,7 +203,7 @@ fn an_outcome_that_nobody_knows_is_told_as_such() {
     let (ran, _) = run_before(&node, None, &["--to", "2", "--yes", "--timeout", "1s"]);
     let failure = ran.expect_err("unknown");
     assert_eq!(failure.code, ErrorCode::OutcomeUnknown);
-    let request = failure.request.expect("the console looks it up");
+    let request = failure.request.expect("the failure has a request ID for the console to look up");
     let look = format!("`quorumcall audit list --request {:032x}`", request.0);
     assert!(failure.remedy.contains(&look), "{failure}");
 }
@@ -222,8 +222,12 @@ fn highest_priority_site_keeps_leadership() {
         node.run(&args).ok().json()["returns_to"].clone()
     };
     priority(0, 50);
-    assert_eq!(returns_to(&["--to", "2"]), serde_json::Value::Null, "equals keep it");
+    assert_eq!(
+        returns_to(&["--to", "2"]),
+        serde_json::Value::Null,
+        "an equally ranked node keeps leadership"
+    );
     priority(2, 70);
     assert_eq!(returns_to(&["--to", "2"]), "dnipro");
-    assert_eq!(returns_to(&[]), serde_json::Value::Null, "it goes to the best of the others");
+    assert_eq!(returns_to(&[]), serde_json::Value::Null, "leadership goes to the best other node");
 }

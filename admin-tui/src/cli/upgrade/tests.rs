@@ -67,7 +67,7 @@ fn level_is_raised_when_all_nodes_support_it() {
     assert_eq!(refused.error(), "E-NEEDS-YES");
     assert_eq!(node.run(&[&FINALIZE[..], &["--yes"]].concat()).error(), "E-NEEDS-REASON");
     let done = node.run(&[&FINALIZE[..], &YES].concat()).ok();
-    assert!(done.out.starts_with("NODE  SITE"), "the plan is there to be read: {}", done.out);
+    assert!(done.out.starts_with("NODE  SITE"), "the plan is printed: {}", done.out);
     assert!(
         done.out.ends_with(&format!("\n\nfeature level: {now} → {next}: done\n")),
         "{}",
@@ -116,7 +116,7 @@ fn upgrade_does_nothing_at_highest_level() {
     let reference = include_str!("../../../../docs/cli.md");
     for part in ["plan", "outcome"] {
         for field in json[part].as_object().expect("an object").keys() {
-            assert!(reference.contains(&format!("`{field}`")), "no word of `{field}`");
+            assert!(reference.contains(&format!("`{field}`")), "`{field}` is not documented");
         }
     }
 }

@@ -27,7 +27,7 @@ fn report(node: &Node, progress: Option<WebhookProgress>) {
     let sender = Label::new("web-kyiv 1").expect("a label");
     let report = ConfigCommand::ReportWebhook { webhook, sender, progress };
     let report = Submission::new(principal("web-kyiv"), report.into());
-    node.inside().apply(report).expect("it sends the events");
+    node.inside().apply(report).expect("the gateway's report is applied");
 }
 
 #[test]
@@ -41,7 +41,7 @@ fn secret_is_shown_once_and_kept_on_update() {
     assert!(planned["plan"]["secret"].is_null() && secret().is_none(), "{planned}");
 
     let added = run(&["--yes"]).ok().out;
-    let first = secret().expect("it is there");
+    let first = secret().expect("the entry exists");
     assert_eq!(added.trim(), first.reveal());
     let changed = run(&["--queue", "billing", "--yes"]);
     assert_eq!(changed.error(), "E-REFUSED", "there is no such queue");

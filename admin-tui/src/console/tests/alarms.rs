@@ -56,7 +56,7 @@ fn selected_wallboard_alarm_shows_action_and_meaning() {
     let plan = "wallboard › agent ready --queue billing --presence not-ready --dry-run";
     assert!(session.shows(plan), "{}", session.text());
     session.press("<esc>");
-    assert!(!session.shows("New here?"), "the cursor is where it was: {}", session.text());
+    assert!(!session.shows("New here?"), "the cursor has not moved: {}", session.text());
     session.press("<esc>");
     assert!(session.shows("New here?"), "{}", session.text());
 }
@@ -98,7 +98,8 @@ fn alarms_are_usable_on_smallest_screen() {
 fn long_meaning_leaves_room_for_action_and_owner() {
     let mut answer = sample::answer();
     let alarms = &mut answer.cluster.as_mut().expect("a cluster").alarms;
-    let lost = alarms.iter_mut().find(|alarm| alarm.id == "site-lost:lviv").expect("an alarm");
+    let lost =
+        alarms.iter_mut().find(|alarm| alarm.id == "site-lost:lviv").expect("a valid alarm ID");
     lost.id = "island:lviv".into();
     let mut session = Session::new(LOOK, (40, 30));
     session.tell(answer);

@@ -125,7 +125,7 @@ fn cost(key: &str) -> Cost {
     session.tell(agents(0));
     let written = AtomicUsize::new(0);
     let mut screen = Screen::new(Line(&written), size);
-    screen.draw(&session.model).expect("nothing can fail");
+    screen.draw(&session.model).expect("the operation is infallible");
     let whole = written.swap(0, Ordering::Relaxed);
     let mut busy = Duration::ZERO;
     for half in 1..=u64::from(SECONDS) * 2 {
@@ -133,7 +133,7 @@ fn cost(key: &str) -> Cost {
         session.now += Duration::from_millis(500);
         let begun = Instant::now();
         session.tell(answer);
-        screen.draw(&session.model).expect("nothing can fail");
+        screen.draw(&session.model).expect("the operation is infallible");
         busy += begun.elapsed();
     }
     let later = written.load(Ordering::Relaxed) / SECONDS as usize;
@@ -147,7 +147,7 @@ fn incremental_updates_reproduce_each_frame() {
     let mut screen = Screen::new(Terminal(&parser), size);
     let mut session = Session::new(Look { theme: Theme::Default, unicode: true }, size);
     let mut draw = |session: &Session| {
-        screen.draw(&session.model).expect("nothing can fail");
+        screen.draw(&session.model).expect("the operation is infallible");
         Terminal(&parser).check(session);
     };
     draw(&session);
@@ -173,7 +173,7 @@ fn console_is_usable_on_slow_link() {
     const LATER_MAX: usize = 900 * 4 / 3;
     for (view, key) in [("wallboard", "1"), ("agents", "4")] {
         let Cost { whole, later, .. } = cost(key);
-        assert!(whole > 0 && whole <= WHOLE_MAX, "{view}: {whole} bytes at first");
+        assert!(whole > 0 && whole <= WHOLE_MAX, "{view}: {whole} bytes in the first frame");
         assert!(later > 0 && later <= LATER_MAX, "{view}: {later} bytes a second");
     }
 }
@@ -205,7 +205,7 @@ fn quiet_cost(key: &str) -> usize {
     session.happens(Message::Hours { to_ms: None, rows: Some(sample::hours()) });
     let written = AtomicUsize::new(0);
     let (mut screen, mut frames) = (Screen::new(Line(&written), size), FrameScheduler::default());
-    screen.draw(&session.model).expect("nothing can fail");
+    screen.draw(&session.model).expect("the operation is infallible");
     frames.drawn(session.now);
     assert!(written.swap(0, Ordering::Relaxed) > 1_000);
     for second in 1..=u64::from(SECONDS) {
@@ -213,7 +213,7 @@ fn quiet_cost(key: &str) -> usize {
         let told = session.told(quiet(second));
         frames.update(&mut session.model, session.now, told);
         if frames.next_at(session.model.view()).is_some_and(|at| at <= session.now) {
-            screen.draw(&session.model).expect("nothing can fail");
+            screen.draw(&session.model).expect("the operation is infallible");
             frames.drawn(session.now);
         }
     }

@@ -45,7 +45,7 @@ impl Session {
             Effect::ReadFailoverTimeline { number, .. } => Some(*number),
             _ => None,
         });
-        let number = number.expect("a question about a loss");
+        let number = number.expect("a query about a site loss");
         self.happens(Message::Course { number, course: course.map(Box::new) });
     }
 }
@@ -67,7 +67,7 @@ fn k_kills_site_in_demo_only() {
     assert_eq!(session.loses(), 1);
     session.happens(story(1, WORDS, false));
     session.press("K");
-    assert_eq!(session.loses(), 1, "one city at a time");
+    assert_eq!(session.loses(), 1, "one site at a time");
     assert!(session.shows("lviv is still down"), "{}", session.text());
     session.happens(story(1, WORDS, true));
     session.press("K");
@@ -94,7 +94,7 @@ fn c_partitions_site_unless_one_is_out() {
     session.happens(story(1, "lviv serves its own callers", false));
     assert!(session.shows("lviv serves its own callers"), "{}", session.text());
     session.press("CK");
-    assert_eq!((cut_off(&session), session.loses()), (1, 0), "one city at a time");
+    assert_eq!((cut_off(&session), session.loses()), (1, 0), "one site at a time");
 }
 
 #[test]

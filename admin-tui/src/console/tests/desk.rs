@@ -129,13 +129,17 @@ impl Desk {
                 }
                 Err(_) => std::thread::sleep(Duration::from_millis(5)),
             }
-            assert!(begun.elapsed() < PATIENCE, "never {what} on:\n{}", self.session.text());
+            assert!(
+                begun.elapsed() < PATIENCE,
+                "timed out waiting for {what} on:\n{}",
+                self.session.text()
+            );
         }
     }
 
     /// Raises an alarm as the leader.
     fn raise(&self, id: &str, text: &str) {
-        let alarm = AlarmId::new(id).expect("an alarm");
+        let alarm = AlarmId::new(id).expect("a valid alarm ID");
         let text = Label::new(text).expect("a label");
         let raise = DutyCommand::RaiseAlarm { alarm, text, critical: true };
         self.node.inside().must("node-1", raise);
@@ -213,7 +217,7 @@ fn multi_command_action_is_one_row_and_one_undo() {
 #[test]
 fn queue_closes_until_time_in_centre_zone() {
     let mut desk = Desk::open();
-    let kyiv: Zone = ZONE.parse().expect("it is built in");
+    let kyiv: Zone = ZONE.parse().expect("the time zone is built in");
     let evening = Time::new(18, 0, 0, 0).expect("a time");
     let next = |desk: &Desk| kyiv.next(desk.node.inside().now(), evening).expect("a time");
     let before = next(&desk);
@@ -229,7 +233,7 @@ fn queue_closes_until_time_in_centre_zone() {
     assert_eq!(desk.session.keys, 18);
     let billing = QueueId::new("billing").expect("a slug");
     let closure = desk.node.inside().centre.queue(&billing).expect("there").closure;
-    let until: LogTime = closure.expect("it is closed").until;
+    let until: LogTime = closure.expect("the closure is in effect").until;
     // The test may be running at 18:00.
     assert!([before, next(&desk)].contains(&until), "{until:?}");
 }
@@ -248,7 +252,7 @@ fn unserved_queue_is_fixed_by_readying_agents() {
         }
         // Two of the callers were being offered to these agents.
         for contact in ["c-1", "c-2"] {
-            let contact = ContactId::new(contact).expect("an id");
+            let contact = ContactId::new(contact).expect("a valid ID");
             inside.must("edge", ContactCommand::HangUp { contact });
         }
     }
@@ -291,11 +295,11 @@ fn alarm_is_taken_over_with_colleagues_note() {
             expected: None,
         };
         inside.must(ADMIN, put);
-        let alarm = AlarmId::new("site-lost:lviv").expect("an alarm");
+        let alarm = AlarmId::new("site-lost:lviv").expect("a valid alarm ID");
         let command = DutyCommand::AcknowledgeAlarm { alarm }.into();
         let reason = Label::new("the carrier looks for the break").ok();
         let taken = Submission { reason, ..Submission::new(colleague, command) };
-        inside.apply(taken).expect("it stands");
+        inside.apply(taken).expect("the command is accepted");
     }
     desk.look();
     let text = desk.session.text();

@@ -75,7 +75,7 @@ impl Session {
             Effect::ReadFailoverTimeline { number, loss, .. } => Some((*number, loss.clone())),
             _ => None,
         });
-        asked.expect("a question about a loss")
+        asked.expect("a query about a site loss")
     }
 
     fn answer_course(&mut self, course: Course) {
@@ -151,7 +151,7 @@ fn drill_phases_update_live() {
     assert!(session.line("new leader").contains("not yet"));
     session.tell(with_drill(stored::Drill { suspect_ms: drill().suspect_ms, ..begun }));
     assert!(session.line("lviv is unreachable").contains("520ms"));
-    assert!(!session.shows("new leader"), "somebody led all the time: {}", session.text());
+    assert!(!session.shows("new leader"), "there was a leader throughout: {}", session.text());
     session.tell(with_drill(drill()));
     assert!(session.line("first offer elsewhere").contains("560ms  goal: city 800ms"));
     assert!(session.line("node 1 is leader (kyiv)").contains("no leader for 460ms"));
@@ -181,7 +181,7 @@ fn backlog_clearance_is_shown_even_if_console_opened_later() {
         }
         _ => None,
     });
-    let (moment_ms, span_ms) = asked.expect("a question to the nodes");
+    let (moment_ms, span_ms) = asked.expect("a query to the nodes");
     assert_eq!((moment_ms, span_ms), (drill().started_ms, 60_000));
     late.happens(Message::Served { moment_ms, served_ms: Some(moment_ms + 30_000) });
     let line = late.line("backlog cleared");
@@ -203,7 +203,7 @@ fn finished_drill_report_can_be_copied() {
     assert!(session.line("lviv is in service").contains("never"));
     session.effects.clear();
     session.wait(std::time::Duration::from_secs(4));
-    assert!(session.effects.is_empty(), "nothing more happens: {:?}", session.effects);
+    assert!(session.effects.is_empty(), "no further effects: {:?}", session.effects);
     session.press("r");
     let page = View::Page(vec![["drill", "show", "3"].map(str::to_owned).to_vec()]);
     assert_eq!(session.model.view(), &page);
@@ -343,7 +343,7 @@ fn planned_failover_has_failover_view() {
     session.effects.clear();
     session.wait(std::time::Duration::from_secs(60));
     let reads = |effect: &Effect| matches!(effect, Effect::ReadFailoverTimeline { .. });
-    assert!(!session.effects.iter().any(reads), "nothing more happens");
+    assert!(!session.effects.iter().any(reads), "no further effects");
     assert!(session.shows("c cancel drain") && !session.shows("r report"), "{}", session.text());
     session.press("c");
     assert!(session.shows("site cancel-drain lviv --dry-run"), "{}", session.text());

@@ -47,11 +47,11 @@ fn questions(session: &Session) -> usize {
 fn possible_island_is_polled_and_shown_in_every_view() {
     let mut session = Session::begun();
     session.wait(Duration::from_secs(2));
-    assert_eq!(questions(&session), 0, "no city may be one");
+    assert_eq!(questions(&session), 0, "no site may enter island mode");
     session.tell(answer());
     session.wait(Duration::from_secs(2));
     session.wait(Duration::from_secs(2));
-    assert_eq!(questions(&session), 1, "the answer is on its way");
+    assert_eq!(questions(&session), 1, "a request is in flight");
     session.happens(Message::Islands(Islands { now: vec![island()], past: Vec::new() }));
     assert!(session.shows("12 calls, 5 agents; 31 left to merge"), "{}", session.text());
     assert!(session.shows("▲ island"), "{}", session.text());
@@ -87,7 +87,7 @@ fn possible_island_is_polled_and_shown_in_every_view() {
 fn island_view_warns_that_it_covers_one_site() {
     let mut session = Session::begun();
     let mut answer = answer();
-    let freshness = answer.freshness.as_mut().expect("it says how fresh it is");
+    let freshness = answer.freshness.as_mut().expect("the response includes its freshness");
     freshness.token = Some(api::Token { epoch: EPOCH, ..Default::default() });
     session.tell(answer);
     session.happens(Message::Islands(Islands { now: vec![island()], past: Vec::new() }));

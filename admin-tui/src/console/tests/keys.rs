@@ -73,7 +73,7 @@ fn session_is_read_only_until_elevated() {
     );
     session.press("storm in the west<enter>");
     assert!(matches!(session.effects.last(), Some(Effect::Elevate(..))), "{:?}", session.effects);
-    assert!(session.shows("read-only"), "nobody said yes yet");
+    assert!(session.shows("read-only"), "not confirmed yet");
     session.elevate();
     assert!(session.shows("READ-WRITE 15m"), "{}", session.text());
     session.press("2d");
@@ -166,7 +166,7 @@ fn outcome_view_shows_progress_of_running_command() {
     session.happens(Message::Ended { task: 2, text: "# Drill 3\n\n- done".into(), failure: None });
     assert!(session.shows("# Drill 3"), "{}", session.text());
     session.press("v");
-    assert!(session.shows("E-NOT-CONFIRMED"), "the one before: {}", session.text());
+    assert!(session.shows("E-NOT-CONFIRMED"), "the previous message is shown: {}", session.text());
 }
 
 #[test]
@@ -397,7 +397,7 @@ fn contact_filter_matches_wait_reason() {
     assert_eq!(means("lacking english"), ["skill-missing", ""]);
     assert!(means("agents busy").iter().all(|means| means.contains("busy")));
     assert_eq!(means("busy"), ["busy"]);
-    assert_eq!(means("lviv"), ["unreachable"], "its agents are");
+    assert_eq!(means("lviv"), ["unreachable"], "the site's agents are unreachable");
     assert_eq!(means("ingress serves"), ["stranded", "nobody"]);
 }
 
@@ -434,7 +434,7 @@ fn commands_prompt_one_at_a_time() {
     let Some(Effect::Answer { task, text }) = session.effects.last() else { panic!() };
     assert_eq!((*task, text.as_deref()), (1, Some("storm")));
     session.happens(Message::Ended { task: 1, text: "done".into(), failure: None });
-    assert!(session.shows("plan: drain"), "now it is the turn of the second");
+    assert!(session.shows("plan: drain"), "the second command runs next");
 }
 
 #[test]
@@ -505,7 +505,7 @@ fn confirmation_requires_time_to_read_plan() {
         assert_eq!(asked(no, 1_000), Some(false), "{no}");
     }
     assert_eq!(asked("y", 1_000), Some(true));
-    assert_eq!(asked("y", 100), None, "that was for something else");
+    assert_eq!(asked("y", 100), None, "the confirmation was for another action");
 }
 
 #[test]
@@ -582,11 +582,14 @@ fn unknown_outcome_is_reported_and_not_retried() {
     assert!(session.shows("nobody knows yet"), "{}", session.text());
     session.wait(Duration::from_secs(60));
     session.press("3j:step-down<enter>");
-    assert!(session.shows("OUTCOME UNKNOWN: site drain dnipro"), "whatever is done meanwhile");
+    assert!(
+        session.shows("OUTCOME UNKNOWN: site drain dnipro"),
+        "the warning persists across other actions"
+    );
     assert!(session.ran().is_empty());
     session.press("v");
     assert!(session.shows("$ quorumcall site drain dnipro"), "{}", session.text());
-    assert!(!session.shows("OUTCOME UNKNOWN"), "somebody has looked");
+    assert!(!session.shows("OUTCOME UNKNOWN"), "the warning was acknowledged");
 }
 
 #[test]
@@ -616,7 +619,7 @@ fn unknown_outcome_is_looked_up_until_resolved() {
     let mut session = begun();
     session.happens(Message::LookupResult { task: 1, trace: Trace::None });
     session.press("v");
-    assert!(session.shows("OUTCOME UNKNOWN"), "that somebody has looked changes nothing");
+    assert!(session.shows("OUTCOME UNKNOWN"), "a lookup does not clear the warning");
     session.happens(Message::LookupResult { task: 1, trace: Trace::Done });
     assert!(
         !session.shows("OUTCOME UNKNOWN") && session.shows("site drain dnipro: it was applied")
@@ -681,7 +684,7 @@ fn frozen_screen_holds_data_and_shows_indicator() {
     let mut answer = sample::answer();
     answer.freshness.as_mut().expect("freshness").leader = None;
     session.tell(answer);
-    assert!(session.shows("NO QUORUM"), "what nobody may miss is told all the same");
+    assert!(session.shows("NO QUORUM"), "critical warnings are still shown");
     let mut answer = sample::answer();
     answer.queues[1].waiting = 4_321;
     session.tell(answer);
@@ -710,7 +713,7 @@ fn undo_key_cancels_operation() {
     session.tell(sample::draining());
     assert!(session.shows("u undo"), "{}", session.text());
     session.press("u");
-    assert_eq!(session.ran(), ["77: site cancel-drain lviv"], "its plan comes first");
+    assert_eq!(session.ran(), ["77: site cancel-drain lviv"], "the plan is shown first");
 }
 
 #[test]
@@ -823,7 +826,8 @@ fn audit_entry_is_found_by_request_id() {
 fn times_use_centre_time_zone() {
     let mut session = Session::begun();
     let mut answer = sample::answer();
-    answer.freshness.as_mut().expect("it says how fresh it is").time_zone = "Europe/Kyiv".into();
+    answer.freshness.as_mut().expect("the response includes its freshness").time_zone =
+        "Europe/Kyiv".into();
     session.tell(answer);
     session.press("8");
     session.happens(Message::Trail { number: 0, acts: Ok(vec![sample::act()]) });
@@ -835,7 +839,7 @@ fn audit_entries_appear_after_restore_despite_lower_indices() {
     let mut session = Session::begun();
     let board_of = |epoch| {
         let mut answer = sample::answer();
-        let freshness = answer.freshness.as_mut().expect("it says how fresh it is");
+        let freshness = answer.freshness.as_mut().expect("the response includes its freshness");
         freshness.token = Some(api::Token { epoch, ..Default::default() });
         answer
     };

@@ -16,7 +16,7 @@ fn told(ids: &[&str]) -> api::FollowResponse {
         let is_it = |agent: &&api::AgentStatus| {
             agent.config.as_ref().is_some_and(|config| config.id == **id)
         };
-        few.iter().find(is_it).expect("one of them").clone()
+        few.iter().find(is_it).expect("a matching item").clone()
     };
     api::FollowResponse { agents: ids.iter().map(agent).collect(), ..sample::answer() }
 }

@@ -127,7 +127,7 @@ impl Session {
                         "tab" => KeyPress::Tab,
                         "up" => KeyPress::Up,
                         "down" => KeyPress::Down,
-                        other => panic!("no key {other}"),
+                        other => panic!("unknown key {other}"),
                     }
                 }
                 None => {

@@ -42,5 +42,5 @@ fn end_all() -> Vec<Ended> {
 /// Returns the command outcomes in the current language.
 pub(super) fn ended() -> &'static [Ended] {
     let at = Language::ALL.iter().position(|language| *language == Language::current());
-    &ENDED[at.expect("one of them")]
+    &ENDED[at.expect("a matching item")]
 }

@@ -24,7 +24,7 @@ impl Session {
         self.now += Duration::from_secs(1);
         let text = self.text();
         let y = text.lines().position(|line| line.trim_start().starts_with(begins));
-        let y = u16::try_from(y.expect("the line")).expect("a line of the screen");
+        let y = u16::try_from(y.expect("the line is present")).expect("the line is on the screen");
         self.happens(Message::Pointed(Pointed::Click(4, y)));
     }
 
@@ -47,7 +47,7 @@ fn first_click_selects_row_and_second_opens_it() {
     );
     session.click("SITE");
     session.click("lviv");
-    assert_eq!(session.model.breadcrumbs().len(), 2, "it is open");
+    assert_eq!(session.model.breadcrumbs().len(), 2, "the item is open");
     session.press("<esc>");
     session.turn_wheel(-3);
     assert_eq!(session.model.selected().as_deref(), Some("dnipro"));
@@ -92,7 +92,11 @@ fn clicking_heading_sorts_list() {
     click_heading(&mut session, "MISSED");
     let Some(Rows::Agents(agents)) = &session.model.looked_at.rows else { panic!() };
     assert_eq!(agents.newer_order(), AgentOrder::LetRing);
-    assert_eq!(agents.order(), AgentOrder::Presence, "for nodes of earlier releases");
+    assert_eq!(
+        agents.order(),
+        AgentOrder::Presence,
+        "the order is compatible with nodes of earlier releases"
+    );
 }
 
 #[test]
@@ -132,7 +136,11 @@ fn clicking_wallboard_list_opens_its_view() {
     assert_eq!(session.model.selected().as_deref(), Some("billing"));
     let y = session.text().lines().position(|line| line.contains("support")).expect("a row") as u16;
     session.happens(Message::Pointed(Pointed::Click(4, y)));
-    assert_eq!(session.model.selected().as_deref(), Some("billing"), "that was a double click");
+    assert_eq!(
+        session.model.selected().as_deref(),
+        Some("billing"),
+        "the clicks form a double click"
+    );
     // A standard terminal has no room for the agent list.
     session.press("1");
     session.happens(Message::Resized(80, 24));
@@ -190,7 +198,7 @@ fn repeated_copy_cycles_through_fields_without_symbols() {
 /// Returns the bytes that `act` writes to the terminal.
 fn written(act: impl FnOnce(&mut Screen<&mut Vec<u8>>) -> io::Result<()>) -> Vec<u8> {
     let mut bytes = Vec::new();
-    act(&mut Screen::new(&mut bytes, (80, 24))).expect("nothing can fail");
+    act(&mut Screen::new(&mut bytes, (80, 24))).expect("the operation is infallible");
     bytes
 }
 

@@ -243,7 +243,7 @@ fn worst_alarm_is_visible_on_smallest_screen() {
     let line = |session: &Session, y| session.text().lines().nth(y).expect("a line").to_owned();
     // Below the header and breadcrumbs.
     assert!(line(&session, 2).starts_with("✖ site lviv is down: no"), "{}", session.text());
-    assert!(!session.shows("● abandoned"), "good news comes last: {}", session.text());
+    assert!(!session.shows("● abandoned"), "healthy indicators come last: {}", session.text());
     session.press("7");
     assert!(line(&session, 3).contains("site lviv is down: no"), "{}", session.text());
 }
@@ -324,7 +324,7 @@ fn untrusted_text_cannot_break_layout() {
     assert!(!text.contains(['\u{1b}', '\u{202e}']), "{text}");
     let column = |id: &str| {
         let line = text.lines().find(|line| line.contains(id)).expect("a row");
-        let at = line.find("billing").expect("its queue");
+        let at = line.find("billing").expect("the queue is shown");
         line[..at].width()
     };
     assert_eq!((column("anna"), column("anna")), (column("ben"), column("chen")));

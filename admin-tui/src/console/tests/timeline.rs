@@ -19,7 +19,7 @@ impl Session {
             Effect::ReadHistory { number, window, .. } => Some((*number, *window)),
             _ => None,
         });
-        asked.expect("a question about the past")
+        asked.expect("a history query")
     }
 
     /// Answers the latest history request and returns its window.
@@ -101,14 +101,14 @@ fn queue_time_series_end_at_selected_moment() {
         Effect::ReadServiceLevels { from_ms, to_ms: Some(to_ms) } => Some((*from_ms, *to_ms)),
         _ => None,
     });
-    let (from_ms, to_ms) = asked.expect("a question about the hours before");
+    let (from_ms, to_ms) = asked.expect("a query for the preceding hours");
     assert_eq!((sample::NOW_MS - to_ms, to_ms - from_ms), (1_200_000, 8 * 3_600_000));
     let cells = |session: &Session| {
         let text = session.text();
         let line = text.lines().find(|line| line.contains("billing") && line.contains("80/20"));
         line.expect("a row").chars().filter(|c| ('▁'..='█').contains(c)).count()
     };
-    assert_eq!(cells(&session), 2, "what the board itself has");
+    assert_eq!(cells(&session), 2, "only the dashboard snapshot's own data is shown");
     session.happens(Message::Hours { to_ms: Some(to_ms), rows: Some(sample::hours()) });
     assert!(cells(&session) > 10, "{}", session.text());
 }

@@ -121,7 +121,8 @@ fn invalid_config_is_rejected_with_line_number() {
 #[test]
 fn exponential_expansion_is_bounded() {
     let doubled = (1..40).map(|n| format!("[{n}]({0},{0})\n", n - 1)).collect::<String>();
-    let error = read(&[("a.conf", &format!("[0]\na=1\n{doubled}"))]).expect_err("too many");
+    let error =
+        read(&[("a.conf", &format!("[0]\na=1\n{doubled}"))]).expect_err("the limit is exceeded");
     assert!(error.contains("too many settings (limit: 2000000)"), "{error}");
     let error = read(&[("a.conf", "#include *"), ("b.conf", "#include *")]).expect_err("a circle");
     assert!(error.contains("more than"), "{error}");

@@ -38,13 +38,16 @@ fn changes(before: &str, then: LogTime, after: &str, now: LogTime) -> Vec<Change
 
 #[test]
 fn extended_hours_are_renewed_not_changed() {
-    assert!(changes(HOURS, NOW, HOURS, LogTime(NOW.0 + 3_600_000)).is_empty(), "on the same day");
+    assert!(
+        changes(HOURS, NOW, HOURS, LogTime(NOW.0 + 3_600_000)).is_empty(),
+        "no changes on the same day"
+    );
     let later = LogTime(NOW.0 + 30 * DAY);
     let found = changes(HOURS, NOW, HOURS, later);
     let whats: Vec<_> = found.iter().map(|change| (change.object.kind, change.what)).collect();
     assert_eq!(whats, [(Kind::Calendar, What::Renewed), (Kind::Settings, What::Renewed)]);
     let fields: Vec<_> = found[0].fields.iter().map(|field| field.field.as_str()).collect();
-    assert_eq!(fields, ["covers_until"], "not a thousand instants");
+    assert_eq!(fields, ["covers_until"], "the diff does not list every instant");
     let [days] = &found[1].fields[..] else { panic!("{:?}", found[1].fields) };
     assert_eq!(days.field, "day_starts");
 }

@@ -22,7 +22,7 @@ struct Late<'a> {
 impl Late<'_> {
     fn has_done(&mut self, done: usize) {
         if let Some(command) = self.meanwhile.take_if(|_| done >= self.after) {
-            self.node.inside().configure(command).expect("an operator");
+            self.node.inside().configure(command).expect("the operator role suffices");
         }
     }
 }
@@ -56,7 +56,8 @@ fn apply_with(
     let (options, args) = arguments(node, content);
     let meanwhile = Some(meanwhile.into());
     let mut operator = Late { node, after, meanwhile, seen: String::new() };
-    let answer = apply(&options, &args, &mut operator).expect("it is told what was done");
+    let answer =
+        apply(&options, &args, &mut operator).expect("the result reports what was applied");
     (operator.seen, answer)
 }
 

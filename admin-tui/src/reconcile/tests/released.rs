@@ -67,7 +67,7 @@ fn older_cluster_accepts_new_centre_command_by_command() {
         begin_anew(&node, rules);
         let mut inside = node.inside();
         for command in file.to_commands_for(inside.now(), rules).expect("proper") {
-            inside.configure(command).unwrap_or_else(|why| panic!("version {rules}: {why}"));
+            inside.configure(command).unwrap_or_else(|why| panic!("feature level {rules}: {why}"));
         }
         let configuration = inside.centre.configuration();
         configuration.wholes().map(|(object, _)| object).collect()

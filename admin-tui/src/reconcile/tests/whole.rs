@@ -46,7 +46,7 @@ fn rules_of_hours_are_kept(rules: u32) {
     for open in [Vec::new(), hours.open.clone()] {
         let config = Calendar { open, ..hours.clone() };
         let put = ConfigCommand::PutCalendar { config, expected: None };
-        node.inside().configure(put).expect("an operator");
+        node.inside().configure(put).expect("the operator role suffices");
     }
     assert_eq!(kept(&node), (vec![None], 5));
     let plan = diff_file(&node, &other, &["--check"]);
@@ -123,7 +123,7 @@ fn sign_in_provider_matches_file() {
     let plan = diff_file(&node, &with(""), &[]).ok();
     assert!(plan.out.contains("sign_in: {") && plan.out.contains("leads"), "{}", plan.out);
     apply_file(&node, &with(""), &[]).ok();
-    assert_eq!(kept(&node).as_deref(), Some(""), "nobody has a role by a group");
+    assert_eq!(kept(&node).as_deref(), Some(""), "no role is granted through a group");
     let without = format!("{TWO_QUEUES}[settings]\norphan_after = \"9m\"\n");
     apply_file(&node, &without, &[]).ok();
     assert_eq!(kept(&node), None);
@@ -190,7 +190,7 @@ fn agent_phone_matches_file() {
         phone.map(|phone| format!("{}@{}", phone.name, phone.site))
     };
     apply_file(&node, &with("phone = \"201\"\n"), &[]).ok();
-    assert_eq!(kept(&node).as_deref(), Some("201@kyiv"), "at the home site");
+    assert_eq!(kept(&node).as_deref(), Some("201@kyiv"), "the phone defaults to the home site");
     let same = with("phone = { name = \"201\", site = \"kyiv\" }\n");
     let again = diff_file(&node, &same, &["--check"]).ok();
     assert!(again.out.starts_with("no changes: "), "{}", again.out);

@@ -225,7 +225,7 @@ impl City {
     fn arrive(&mut self) -> Submission {
         self.arrived += 1;
         let id = format!("{}:{}", self.connector, self.arrived);
-        let contact = ContactId::new(&id).expect("a proper id");
+        let contact = ContactId::new(&id).expect("a valid ID");
         self.calls.insert(contact.clone(), Call::default());
         self.enqueue(contact)
     }
@@ -237,7 +237,7 @@ impl City {
         }
         let known = Attributes::default().behind("known", &"x".repeat(KNOWN_BYTES));
         let named = known.and_then(|known| known.behind("customer", contact.as_str()));
-        let attributes = named.expect("there is room for both");
+        let attributes = named.expect("both attributes fit");
         let enqueue = Enqueue::new(contact, setup::queue(setup::SALES), Channel::Voice);
         self.say(ContactCommand::Enqueue(Enqueue { attributes, ..enqueue }))
     }
@@ -452,7 +452,7 @@ fn work_on(contact: &Contact, has_line: bool, dice: &mut Dice) -> Option<WorkCom
                 WorkCommand::Transfer { contact: contact_id, token, to }
             }
             12..24 => {
-                let notes = Notes::new(&"x".repeat(NOTES_BYTES)).expect("there is room for them");
+                let notes = Notes::new(&"x".repeat(NOTES_BYTES)).expect("the notes fit");
                 WorkCommand::SetNotes { contact: contact_id, token, notes }
             }
             _ => return None,
@@ -474,6 +474,6 @@ fn ends_talk(command: &WorkCommand) -> bool {
 }
 
 fn complete(contact: ContactId, token: OfferToken) -> WorkCommand {
-    let disposition = Some(Label::new("solved").expect("a proper label"));
+    let disposition = Some(Label::new("solved").expect("a valid label"));
     WorkCommand::Complete { contact, token, disposition, resolved: Some(true) }
 }

@@ -127,7 +127,10 @@ impl World {
         let mut dice = Dice::new(seed, "islands");
         let plan = Plan::new(seed, &mut dice);
         let nodes = (1..).zip(NODES).map(|(number, city)| {
-            let city = CITIES.iter().position(|known| *known == city).expect("each node has one");
+            let city = CITIES
+                .iter()
+                .position(|known| *known == city)
+                .expect("every node has a known site");
             Node::new(NodeId(number), city, STEP * dice.below(2))
         });
         Self {

@@ -47,7 +47,7 @@ impl Applied {
     fn restored(&self) -> Self {
         let mut bytes = Vec::new();
         self.centre.snapshot().write(&mut |chunk| bytes.extend_from_slice(chunk));
-        let centre = Centre::restore(&bytes).expect("what was written is restored");
+        let centre = Centre::restore(&bytes).expect("the snapshot restores");
         Self { centre, index: self.index }
     }
 }

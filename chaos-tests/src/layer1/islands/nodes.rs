@@ -168,7 +168,7 @@ impl World {
         let mut island = Island::new(epoch, first.unwrap_or(applied));
         let begins = node.say(ClusterCommand::Isolated { epoch, node: node.id });
         let entry = island.apply(stamp, begins, &mut self.sides);
-        assert!(entry.answers[0].is_ok(), "no island begins: {:?}", entry.answers);
+        assert!(entry.answers[0].is_ok(), "island mode did not start: {:?}", entry.answers);
         node.islands.push(island);
         self.count("island");
         (!self.falls(at, "node_falls_before_it_names_its_island", 10)).then_some(epoch)

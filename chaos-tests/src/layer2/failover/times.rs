@@ -214,15 +214,15 @@ mod tests {
     use crate::history::{AppliedEntry, ReplicaAct, Run};
 
     fn contact(name: &str) -> ContactId {
-        ContactId::new(name).expect("a proper id")
+        ContactId::new(name).expect("a valid ID")
     }
 
     fn offered(name: &str, token: u64) -> Event {
         let what = ContactEvent::Offered {
             token: OfferToken(token),
-            agent: AgentId::new("anna").expect("a proper id"),
-            site: SiteId::new("lviv").expect("a proper id"),
-            queue: QueueId::new("service").expect("a proper id"),
+            agent: AgentId::new("anna").expect("a valid ID"),
+            site: SiteId::new("lviv").expect("a valid ID"),
+            queue: QueueId::new("service").expect("a valid ID"),
             deadline: AttendedTime(0),
             auto_answer: false,
             reason: OfferReason {
@@ -314,7 +314,7 @@ mod tests {
         };
         (1..AGENTS_PER_CITY).for_each(|number| receive(900, number, 1));
         receive(950, 0, 0);
-        assert_eq!(notes.its_agents(&loss), None, "one is still there");
+        assert_eq!(notes.its_agents(&loss), None, "one agent is still at the lost site");
         receive(1_200, 0, 2);
         receive(1_300, 0, 2);
         assert_eq!(notes.its_agents(&loss), Some(Duration::from_millis(1_200)));

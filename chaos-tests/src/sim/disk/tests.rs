@@ -118,7 +118,7 @@ fn full_and_failing_disks_return_errors() {
         disk.set_capacity(3);
         let mut file = disk.create("file").expect("a file");
         file.write_at(0, b"abc").expect("fits");
-        let full = file.write_at(3, b"d").expect_err("does not fit");
+        let full = file.write_at(3, b"d").expect_err("the write exceeds the disk's capacity");
         assert_eq!(full.kind(), io::ErrorKind::StorageFull);
         disk.fail_writes(Some(io::ErrorKind::ReadOnlyFilesystem));
         assert!(file.sync().is_err());

@@ -171,7 +171,7 @@ fn crashed_host_refuses_connections_until_restarted() {
         let refused = connect(&network, A, "node-2:7101").await.err().map(|e| e.kind());
         assert_eq!(refused, Some(io::ErrorKind::ConnectionRefused));
         assert!(old.accept().await.is_err());
-        let _new = network.listen(B, 7101).expect("free after the crash");
+        let _new = network.listen(B, 7101).expect("the port is free after the crash");
         drop(old);
         assert!(connect(&network, A, "node-2:7101").await.is_ok());
     });

@@ -53,7 +53,7 @@ fn crash_drops_tasks_immediately_in_ending_life() {
             let alive = World::current().is_alive(life);
             lock(&self.0).push((life, alive));
             // A task spawned by a destructor never runs.
-            drop(NodeRuntime::spawn(async { panic!("runs after the crash") }));
+            drop(NodeRuntime::spawn(async { panic!("a task ran after the crash") }));
         }
     }
     run(1, |world| async move {

@@ -50,7 +50,7 @@ fn offered_by_phone() -> Story {
         story.must("olena", ClusterCommand::RaiseVersion { to });
     }
     let epoch = story.ready("ada");
-    let name = PhoneName::new("201").expect("it can be dialled");
+    let name = PhoneName::new("201").expect("a valid phone name");
     let phone = Some(Phone { name, site: SiteId::new("kyiv").expect("a slug") });
     story.must("ada", AgentCommand::UsePhone { agent: agent("ada"), epoch, phone, alone: true });
     story.call("c-1");

@@ -37,8 +37,8 @@ fn with_records(mut history: History) -> History {
             record,
         }));
     }
-    let last = records.last().expect("something was to be remembered").index;
-    for node in &mut history.ending.as_mut().expect("it ended").nodes {
+    let last = records.last().expect("at least one record exists").index;
+    for node in &mut history.ending.as_mut().expect("the run ended").nodes {
         node.purged = Some(last - 1);
         let covered_to = Some(last);
         let records = records.clone();
@@ -50,8 +50,8 @@ fn with_records(mut history: History) -> History {
 /// Returns a history in which `change` has modified one node's records.
 fn with_other_records(change: impl Fn(&mut FinalNode, &mut FinalRecords)) -> History {
     let mut history = with_records(served().0.end());
-    let node = &mut history.ending.as_mut().expect("it ended").nodes[1];
-    let mut records = node.records.take().expect("it has records");
+    let node = &mut history.ending.as_mut().expect("the run ended").nodes[1];
+    let mut records = node.records.take().expect("the node has records");
     change(node, &mut records);
     node.records = Some(records);
     history
@@ -70,7 +70,7 @@ fn detects_lost_duplicated_altered_or_invented_records() {
     edited(&|records| records[0].stamp = LogTime(7));
     edited(&|records| {
         let Some(Record::Contact(record)) = records.last_mut().map(|last| &mut last.record) else {
-            unreachable!("the last thing that happens is that a contact is closed")
+            unreachable!("the last event closes a contact")
         };
         record.resolved = Some(false);
     });
@@ -85,8 +85,10 @@ fn detects_lost_duplicated_altered_or_invented_records() {
 fn erased() -> History {
     let mut story = Story::new();
     for caller in ["anna", "bohdan"] {
-        let ContactCommand::Enqueue(enqueue) = call(caller) else { unreachable!("it is one") };
-        let attributes = Attributes::default().behind("from", caller).expect("an attribute");
+        let ContactCommand::Enqueue(enqueue) = call(caller) else {
+            unreachable!("the variant matches")
+        };
+        let attributes = Attributes::default().behind("from", caller).expect("a valid attribute");
         story.must("edge", ContactCommand::Enqueue(Enqueue { attributes, ..enqueue }));
         story.must("edge", ContactCommand::HangUp { contact: contact(caller) });
     }
@@ -107,8 +109,8 @@ fn erased() -> History {
 fn detects_incomplete_or_excessive_erasure() {
     let without = |callers: &[&str], has_erased| {
         let mut history = erased();
-        for node in &mut history.ending.as_mut().expect("it ended").nodes {
-            let kept = node.records.as_mut().expect("it has records");
+        for node in &mut history.ending.as_mut().expect("the run ended").nodes {
+            let kept = node.records.as_mut().expect("the node has records");
             kept.has_erased = has_erased;
             kept.records.retain(|logged| match &logged.record {
                 Record::Contact(record) => !callers.contains(&record.contact.as_str()),
@@ -137,7 +139,7 @@ fn detects_log_purged_before_records_are_durable() {
 
     // Nodes without records prove nothing.
     let mut none = with_records(served().0.end());
-    for node in &mut none.ending.as_mut().expect("it ended").nodes {
+    for node in &mut none.ending.as_mut().expect("the run ended").nodes {
         (node.purged, node.records) = (None, Some(FinalRecords::default()));
     }
     assert!(matches!(verdict(&none, Invariant::I5), Verdict::Unknown { .. }));

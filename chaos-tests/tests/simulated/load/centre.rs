@@ -80,7 +80,7 @@ pub async fn until(what: &str, mut is_so: impl FnMut() -> bool) {
         }
         NodeRuntime::sleep(Duration::from_millis(50)).await;
     }
-    panic!("never: {what}");
+    panic!("timed out: {what}");
 }
 
 impl Centre {

@@ -171,14 +171,16 @@ fn walk(
                     free.retain(|other| other != agent);
                     with.insert(contact.clone(), agent.clone());
                 }
-                ContactEvent::OfferEnded { .. } => panic!("{contact} rings in vain"),
+                ContactEvent::OfferEnded { .. } => {
+                    panic!("the offer of {contact} was not answered")
+                }
                 ContactEvent::Closed(_) => free.push_back(with.remove(contact).unwrap()),
                 _ => {}
             },
             _ => {}
         }
     }
-    assert!(waiting.is_empty() && with.is_empty(), "nobody is left");
+    assert!(waiting.is_empty() && with.is_empty(), "no contact remains");
     counts
 }
 
@@ -193,11 +195,11 @@ fn each_site_policy_distributes_contacts_as_documented() {
 fn any_is_one_queue_for_all_cities(happened: &[(LogTime, Event)]) {
     let counts = walk(happened, "any", |_, (contact, agent, _), waiting, free| {
         let first = waiting.values().map(|waits| waits.place).min();
-        assert_eq!(first, Some(waiting[contact].place), "{contact} is not the first");
-        assert_eq!(free.front(), Some(agent), "{contact}: another agent was free for longer");
+        assert_eq!(first, Some(waiting[contact].place), "{contact} is not first in the queue");
+        assert_eq!(free.front(), Some(agent), "{contact}: another agent was idle for longer");
     });
     assert_eq!(counts.offers, 100 + 40 + 20);
-    assert!(counts.chosen > 20, "there was something to choose: {}", counts.chosen);
+    assert!(counts.chosen > 20, "enough offers had several candidates: {}", counts.chosen);
     // Only a third of the agents are at the contact's own site.
     assert!(counts.elsewhere * 2 > counts.offers, "{} of {}", counts.elsewhere, counts.offers);
 }
@@ -208,11 +210,12 @@ fn local_first_keeps_contacts_at_home_for_its_time(happened: &[(LogTime, Event)]
         if waits.site == *at {
             return;
         }
-        let spilled = waits.spilled.unwrap_or_else(|| panic!("{contact} goes away at once"));
-        assert!(spilled.since(waits.since) >= SPILL_AFTER, "{contact} goes away too soon");
+        let spilled =
+            waits.spilled.unwrap_or_else(|| panic!("{contact} went to another site immediately"));
+        assert!(spilled.since(waits.since) >= SPILL_AFTER, "{contact} spilled over too soon");
         let home = format!("local-{}-", waits.site);
         let at_home = free.iter().find(|agent| agent.as_str().starts_with(&home));
-        assert_eq!(at_home, None, "{contact}: somebody at home was free");
+        assert_eq!(at_home, None, "{contact}: a local agent was available");
     });
     assert_eq!(counts.offers, 83 + 20 + 20);
     assert!(counts.spilled > 5 && counts.elsewhere > 5, "{} spilled", counts.spilled);

@@ -132,7 +132,7 @@ fn sessions_of_dead_node_reconnect_at_bounded_rate() {
         until("all are lost", || counts(&centre, 1, Some(dies)).0 < SESSIONS / 2).await;
         until("all are back", || counts(&centre, 1, Some(dies)).0 == SESSIONS).await;
         NodeRuntime::sleep(Duration::from_secs(10)).await;
-        assert_eq!(counts(&centre, 1, Some(dies)), (SESSIONS, 0), "nobody is left behind");
+        assert_eq!(counts(&centre, 1, Some(dies)), (SESSIONS, 0), "all sessions have moved");
 
         let record = centre.record.all();
         assert_rate(&record[..before], SESSIONS);

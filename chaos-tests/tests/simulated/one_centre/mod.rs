@@ -113,7 +113,7 @@ impl Transport for OneCentre {
         }
         let (sender, receiver) = mpsc::unbounded();
         let first = state.told.first_key_value().map_or(0, |(index, _)| *index);
-        let send = |seen| sender.unbounded_send(seen).expect("the receiver is here");
+        let send = |seen| sender.unbounded_send(seen).expect("the receiver is alive");
         match from {
             Some(token) if token.index + 1 < first => {
                 send(Seen::Compacted);
@@ -148,7 +148,7 @@ impl State {
 
 impl OneCentre {
     fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().expect("nobody panics while holding it")
+        self.state.lock().expect("the lock is not poisoned")
     }
 
     fn stamp(&self) -> LogTime {
@@ -322,7 +322,7 @@ impl OneCentre {
 /// Round-trips a submission through the codec, as the log would.
 fn through_codec(submission: &Submission) -> Submission {
     let bytes = codec::encode_submission(submission);
-    codec::decode_submission(&bytes).expect("what was encoded is decoded")
+    codec::decode_submission(&bytes).expect("the encoding round-trips")
 }
 
 fn apply(
@@ -354,5 +354,5 @@ fn answer(
 fn restored(centre: &Centre) -> Centre {
     let mut bytes = Vec::new();
     centre.snapshot().write(&mut |chunk| bytes.extend_from_slice(chunk));
-    Centre::restore(&bytes).expect("what was written is restored")
+    Centre::restore(&bytes).expect("the snapshot restores")
 }

@@ -84,9 +84,9 @@ fn island_begins_after_quorum_is_lost_long_enough() {
     let cut_off = |ago| vec![node(1, "kyiv", ago), silent(node(2, "lviv", 0), ago)];
     assert_eq!(decide(&seen(cut_off(AFTER_MS - 1)), &Side::Cluster), Decision::Stay);
     assert_eq!(decide(&seen(cut_off(AFTER_MS)), &Side::Cluster), begin(1));
-    assert!(seen(cut_off(AFTER_MS - 1)).awaits_island(), "callers wait for it");
+    assert!(seen(cut_off(AFTER_MS - 1)).awaits_island(), "callers wait for island mode");
     assert!(!seen(cut_off(2_000)).awaits_island());
-    assert!(!seen(cut_off(AFTER_MS + 16_000)).awaits_island(), "no node begins it");
+    assert!(!seen(cut_off(AFTER_MS + 16_000)).awaits_island(), "no node starts island mode");
 
     // The gateway reaches the quorum by another path than its local node.
     let mut by_lviv = cut_off(60_000);
@@ -97,9 +97,9 @@ fn island_begins_after_quorum_is_lost_long_enough() {
 
     let only_pages = Seen { has_callers: false, ..seen(cut_off(AFTER_MS)) };
     assert_eq!(decide(&only_pages, &Side::Cluster), Decision::Stay);
-    assert_eq!(decide(&seen(Vec::new()), &Side::Cluster), Decision::Stay, "nobody answers");
+    assert_eq!(decide(&seen(Vec::new()), &Side::Cluster), Decision::Stay, "no node responds");
     let elsewhere = Seen { site: "odesa".to_owned(), ..seen(cut_off(AFTER_MS)) };
-    assert_eq!(decide(&elsewhere, &Side::Cluster), Decision::Stay, "it has no node");
+    assert_eq!(decide(&elsewhere, &Side::Cluster), Decision::Stay, "the site has no node");
 }
 
 #[test]
@@ -192,7 +192,7 @@ fn cluster_startup_does_not_trigger_island() {
     assert_eq!(look(9_500, false), Decision::Stay);
     assert_eq!(look(10_000, true), Decision::Stay);
     assert_eq!(look(19_000, true), Decision::Stay);
-    assert_eq!(look(20_000, true), begin(1), "it is alone since it started");
+    assert_eq!(look(20_000, true), begin(1), "the node has been isolated since it started");
 }
 
 /// Returns the nodes' responses to one poll.
@@ -221,13 +221,13 @@ fn gateway_restarted_with_its_node_finds_its_island() {
     let mut returning = with_island(node(1, "kyiv", 0), 7, State::Serves);
     returning.says.in_service = false;
     let mut looks = Looks::new(OWN, "kyiv", true);
-    assert!(looks.are_complete(2), "of an earlier release");
+    assert!(looks.are_complete(2), "a node of an earlier release is accepted");
     let seen = looks.take(0, answers(vec![lviv()]), None);
     assert_eq!(decide(&seen, &Side::Cluster), Decision::Stay);
     assert!(!looks.are_complete(2) && looks.are_complete(1));
     let seen = looks.take(1_000, answers(vec![lviv(), returning.clone()]), None);
     assert_eq!(decide(&seen, &Side::Cluster), go(7));
-    assert!(looks.are_complete(3), "the others do not matter");
+    assert!(looks.are_complete(3), "the other nodes do not matter");
 
     // Another local node responds first.
     let mut looks = Looks::new(OWN, "kyiv", true);
@@ -275,7 +275,11 @@ fn gateway_joins_existing_island() {
     let mut started = serves(0);
     (started[0].says.heard_ms, started[0].answers_for_ms) = (None, 0);
     assert_eq!(decide(&seen(started), &Side::Cluster), go(7));
-    assert_eq!(decide(&restarted(by_lviv), &Side::Cluster), go(7), "its calls may be there");
+    assert_eq!(
+        decide(&restarted(by_lviv), &Side::Cluster),
+        go(7),
+        "the connector's calls may be on that island"
+    );
     // The cluster does not know the island's conversations yet.
     let ended = vec![with_island(node(1, "kyiv", 0), 7, State::Ended)];
     assert_eq!(decide(&restarted(ended), &Side::Cluster), go(7));
@@ -298,7 +302,7 @@ fn gateway_stays_on_island_until_merge_completes() {
     let mut back = stored::GivenBack { island, next: 3, ..Default::default() };
     knows.says.given_back = vec![back.clone()];
     let ending = with_island(knows.clone(), 7, State::Ended);
-    assert_eq!(decide(&seen(vec![ending]), &on(7)), end(7), "more parts come");
+    assert_eq!(decide(&seen(vec![ending]), &on(7)), end(7), "more chunks follow");
     back.whole = true;
     knows.says.given_back = vec![back];
     assert_eq!(decide(&seen(vec![knows]), &on(7)), Decision::Leave);
@@ -316,8 +320,8 @@ fn island_with_large_backlog_serves_until_mostly_merged() {
     };
     assert_eq!(look(0, 50_000), Decision::Stay);
     assert_eq!(look(60_000, 2_001), Decision::Stay);
-    assert_eq!(look(61_000, 2_000), end(7), "the rest takes a moment");
-    assert_eq!(look(120_000, 50_000), end(7), "the others take nothing");
+    assert_eq!(look(61_000, 2_000), end(7), "the remainder merges quickly");
+    assert_eq!(look(120_000, 50_000), end(7), "the merge is making no progress");
 }
 
 #[test]

@@ -33,7 +33,7 @@ where
     S: Future<Output = ()> + Send + 'static,
 {
     let listens = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
-    let address = listens.local_addr().expect("an address");
+    let address = listens.local_addr().expect("a valid address");
     tokio::spawn(async move {
         while let Ok((stream, _)) = listens.accept().await {
             let mut head = [0; 1024];
@@ -92,22 +92,22 @@ async fn until_lost(link: &mut Link) -> String {
             }
         }
     };
-    timeout(LONG, lost).await.expect("it is noticed")
+    timeout(LONG, lost).await.expect("the failure is detected")
 }
 
 #[tokio::test]
 async fn exited_asterisk_is_distinguished_from_unresponsive_one() {
     // The port is bound, but nothing listens on it yet.
     let port = TcpSocket::new_v4().expect("a socket");
-    port.bind("127.0.0.1:0".parse().expect("an address")).expect("a free port");
-    let mut link = Link::open(login(port.local_addr().expect("an address").to_string()));
+    port.bind("127.0.0.1:0".parse().expect("a valid address")).expect("a free port");
+    let mut link = Link::open(login(port.local_addr().expect("a valid address").to_string()));
     assert!(matches!(link.next().await, Heard::Lost { has_ended: true, .. }));
     let listens = port.listen(8).expect("a free port");
     // This server closes each connection at once.
     tokio::spawn(async move { while listens.accept().await.is_ok() {} });
     let is_silent =
         async { while !matches!(link.next().await, Heard::Lost { has_ended: false, .. }) {} };
-    timeout(LONG, is_silent).await.expect("somebody listens");
+    timeout(LONG, is_silent).await.expect("a listener is present");
 }
 
 #[tokio::test]
@@ -132,7 +132,9 @@ async fn unanswered_list_request_drops_connection() {
     // Requests made before the connection opened are discarded.
     assert!(matches!(link.next().await, Heard::Open));
     link.request_after_pending(channels());
-    let Heard::Lost { why, .. } = link.next().await else { panic!("it does not answer") };
+    let Heard::Lost { why, .. } = link.next().await else {
+        panic!("expected the link to be reported lost")
+    };
     assert!(why.starts_with("no response from Asterisk"), "{why}");
 }
 
@@ -157,7 +159,7 @@ async fn stalled_event_delivery_drops_connection() {
     };
     let mut link = Link::open_with(asterisk(never).await, Patience { answer: SOON, ..PATIENT });
     assert!(matches!(link.next().await, Heard::Open));
-    assert!(matches!(link.next().await, Heard::Event(_)), "it is still connected");
+    assert!(matches!(link.next().await, Heard::Event(_)), "the link is still connected");
 }
 
 #[tokio::test]
@@ -172,7 +174,7 @@ async fn list_of_40_000_channels_is_read() {
     match link.next().await {
         Heard::Answered { number, body, .. } => assert_eq!((number, body.len()), (asked, BYTES)),
         Heard::Lost { why, .. } => panic!("{why}"),
-        _ => panic!("nothing else happens"),
+        _ => panic!("the state is otherwise unchanged"),
     }
 }
 
@@ -199,7 +201,7 @@ async fn timed_out_attempt_is_not_mistaken_for_another_connector() {
     // from the second. Later, another connector takes it over.
     static ATTEMPTS: AtomicUsize = AtomicUsize::new(0);
     let listens = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
-    let address = listens.local_addr().expect("an address").to_string();
+    let address = listens.local_addr().expect("a valid address").to_string();
     let replaced = |mut socket: Socket| async move {
         take_over(&mut socket).await;
         answer(socket, |_| true).await;
@@ -215,18 +217,20 @@ async fn timed_out_attempt_is_not_mistaken_for_another_connector() {
                 });
                 continue;
             }
-            let mut there = TcpStream::connect(&goes_on).await.expect("it listens");
+            let mut there = TcpStream::connect(&goes_on).await.expect("a listen address");
             tokio::spawn(
                 async move { tokio::io::copy_bidirectional(&mut stream, &mut there).await },
             );
         }
     });
     let mut link = Link::open_with(login(address), Patience { connect: 20 * SOON, ..PATIENT });
-    let Heard::Lost { why, .. } = link.next().await else { panic!("it does not answer") };
+    let Heard::Lost { why, .. } = link.next().await else {
+        panic!("expected the link to be reported lost")
+    };
     assert_eq!(why, "Asterisk is not responding");
     let why = until_lost(&mut link).await;
     assert_eq!(why, "superseded by an earlier connection attempt");
     assert!(matches!(link.next().await, Heard::Open));
-    let Heard::Event(event) = link.next().await else { panic!("it is told") };
+    let Heard::Event(event) = link.next().await else { panic!("the event is delivered") };
     assert_eq!(*event, Event::ApplicationReplaced {});
 }

@@ -48,7 +48,7 @@ fn anonymous_caller_is_called_back_at_crm_number() {
         caller.caller.number = number.into();
         let args = ["call".to_owned(), "support".to_owned()];
         let arrival = Arrival::new(&shared(), &args, &caller).expect("a queue");
-        assert_eq!(arrival.number, "anonymous", "agents are shown no number to call");
+        assert_eq!(arrival.number, "anonymous", "agents see no callable number");
         let mut story = Story { call: Call::arrives(shared(), CALLER, &caller, arrival) };
         assert!(!story.call.offers_callback());
         story.call.set_callback_number(Some("+380447654321".into()));
@@ -91,7 +91,7 @@ fn calling_back() -> Story {
 fn calls_back_by_reports_active_callback_offer() {
     assert_eq!(calling_back().call.callback_token(), Some(7));
     assert_eq!(Story::talking().call.callback_token(), None);
-    assert_eq!(Call::absent(shared(), CALLER).callback_token(), None, "it waits");
+    assert_eq!(Call::absent(shared(), CALLER).callback_token(), None, "the contact is waiting");
 }
 
 #[test]
@@ -205,12 +205,16 @@ fn caller_can_request_callback_while_agent_phone_rings() {
     assert_eq!(story.wants(), ["tell request-callback"]);
     let request = stored::contact_command::RequestCallback::default();
     story.call.on_command_result(Command::RequestCallback(request), Err(away()));
-    assert_eq!(story.wants(), ["tell request-callback"], "the cluster has not heard it");
+    assert_eq!(
+        story.wants(),
+        ["tell request-callback"],
+        "the cluster has not received the request"
+    );
     story.happens(Happened::BecameCallback(event::BecameCallback::default()));
     assert_eq!(story.wants(), ["DELETE qc-7", "DELETE moh", "POST variable", "POST continue"]);
     let mut story = Story::talking();
     story.call.key(CALLER, "1", Duration::ZERO);
-    assert!(story.wants().is_empty(), "they talk");
+    assert!(story.wants().is_empty(), "the call is connected");
 }
 
 #[test]

@@ -56,9 +56,9 @@ fn consultation_of_two_colleagues_continues_when_one_leaves() {
     let joins = Request::join("qc-ask-pbx1-1.0-3", &["qc-9"]);
     assert!(story.call.acts().contains(&Act::Ask(joins, Asked::Joined(9))));
     story.call.gone("qc-8", 16);
-    assert_eq!(story.wants(), ["work end"], "the others talk on");
+    assert_eq!(story.wants(), ["work end"], "the other parties stay connected");
     story.call.gone("qc-9", 16);
-    assert!(story.connects(), "the customer is back");
+    assert!(story.connects(), "the customer is reconnected");
 }
 
 #[test]
@@ -74,7 +74,7 @@ fn music_continues_after_consultation_until_phone_retrieves() {
         story.call.on_phone_hold("qc-7", true);
         story.wants();
         story.call.gone("qc-8", 16);
-        assert_eq!(story.wants(), ["work end"], "the music goes on");
+        assert_eq!(story.wants(), ["work end"], "the hold music continues");
         story.call.on_phone_hold("qc-7", false);
         assert!(story.connects());
     }
@@ -101,7 +101,7 @@ fn consulted_colleagues_are_released_when_customer_hangs_up() {
 #[test]
 fn monitored_agent_hears_only_warning_beep() {
     let mut story = Story::talking();
-    let shared = Arc::get_mut(&mut story.call.shared).expect("nobody else has it");
+    let shared = Arc::get_mut(&mut story.call.shared).expect("the reference is unique");
     shared.config.phones.tell_when_overheard = true;
     let phone = Some(stored::Phone { name: "202".into(), site: "lviv".into() });
     let how = stored::Overhearing::Listen.into();

@@ -15,7 +15,7 @@ fn hangs_up(story: &mut Story, verdict: Verdict) {
     assert_eq!(story.wants(), ["claim"]);
     story.call.judge(verdict);
     let goes_on = ["DELETE moh", "POST variable", "POST continue", "forget"];
-    assert_eq!(story.wants()[1..], goes_on, "nobody is asked to wait again");
+    assert_eq!(story.wants()[1..], goes_on, "no caller is enqueued again");
 }
 
 #[test]
@@ -28,7 +28,7 @@ fn conversation_survives_cluster_giving_up_contact() {
     assert_eq!(
         story.wants(),
         ["reportphoneinuse"],
-        "the cluster is told once, before it offers anything"
+        "the cluster is notified once, before it makes any offer"
     );
     assert!(story.call.is_other_call("qc-7") && story.call.is_with("anna", "201"));
     hangs_up(&mut story, Verdict::Closed);

@@ -12,7 +12,7 @@ fn recorded() -> Story {
 
 fn begin_recording(story: &mut Story) {
     story.press("*2");
-    let part = story.part().expect("it talks");
+    let part = story.part().expect("the call is connected");
     story.call.ruled(part, Some("2026-12-21/pbx1-1.0".to_owned()));
     assert_eq!(story.wants(), ["POST record", "POST variable"]);
     story.call.answered(Asked::Recording, 201);
@@ -37,7 +37,11 @@ fn music_is_stopped_twice_unless_held_again() {
     story.call.on_phone_hold("qc-7", false);
     assert!(story.call.acts().iter().any(|act| matches!(act, Act::Wake(_, Alarm::Music))));
     story.call.on_timer(Alarm::Music);
-    assert_eq!(story.wants(), ["DELETE moh", "DELETE moh"], "for customer and agent");
+    assert_eq!(
+        story.wants(),
+        ["DELETE moh", "DELETE moh"],
+        "music stops for both customer and agent"
+    );
 
     story.call.on_phone_hold("qc-7", true);
     story.wants();
@@ -62,7 +66,7 @@ fn recorded_agent_hears_music_during_customer_hold() {
     story.happens(Happened::Held(nothing()));
     assert!(story.call.acts().contains(&Act::Ask(ends.clone(), Asked::Nothing)));
     story.happens(Happened::Retrieved(nothing()));
-    let part = story.part().expect("it talks");
+    let part = story.part().expect("the call is connected");
     story.call.ruled(part, Some("2026-12-21/pbx1-1.0".to_owned()));
     story.wants();
     story.call.answered(Asked::Recording, 201);
@@ -98,7 +102,7 @@ fn recorded_hold_ended_during_outage_is_detected() {
 fn hold_music_continues_when_recording_starts() {
     let mut story = Story::talking();
     story.call.on_phone_hold("qc-7", true);
-    assert_eq!(story.wants(), ["work hold"], "Asterisk plays it");
+    assert_eq!(story.wants(), ["work hold"], "Asterisk plays the hold music itself");
     begin_recording(&mut story);
     assert_eq!(story.wants(), ["POST moh", "tell set-recording", "beep"]);
 }
@@ -128,11 +132,7 @@ fn barge_replaces_music_during_recorded_hold() {
     assert_eq!(story.wants(), ["DELETE moh", "POST addChannel"]);
     story.call.on_phone_hold("qc-7", false);
     story.call.on_phone_hold("qc-7", true);
-    assert_eq!(story.wants(), ["work something else", "work hold"], "they talk on");
+    assert_eq!(story.wants(), ["work something else", "work hold"], "the conversation continues");
     story.call.gone(boss, 16);
-    assert_eq!(
-        story.wants(),
-        ["DELETE qc-boss-pbx1-1.0-4", "POST moh"],
-        "nobody is left to talk to"
-    );
+    assert_eq!(story.wants(), ["DELETE qc-boss-pbx1-1.0-4", "POST moh"], "no other party remains");
 }

@@ -7,7 +7,7 @@ fn agent_starts_and_pauses_recording_by_dtmf() {
     let mut story = Story::talking();
     let place = || Some("2026-12-21/pbx1-1.0".to_owned());
     story.press("12*2");
-    let part = story.part().expect("it talks");
+    let part = story.part().expect("the call is connected");
     assert!(part.is_wanted && part.place.is_none());
     story.call.ruled(part, place());
     assert_eq!(story.wants(), ["POST record", "POST variable"]);
@@ -34,14 +34,14 @@ fn agent_starts_and_pauses_recording_by_dtmf() {
         }
     }
     story.press("*3");
-    assert!(story.part().is_some(), "it goes on");
+    assert!(story.part().is_some(), "the operation continues");
 }
 
 #[test]
 fn agent_controls_recording_from_workspace() {
     let mut story = Story::talking();
     story.happens(Happened::RecordingAsked(true));
-    let part = story.part().expect("it talks");
+    let part = story.part().expect("the call is connected");
     assert!(part.is_wanted);
     story.call.ruled(part, Some("2026-12-21/pbx1-1.0".to_owned()));
     story.wants();
@@ -53,7 +53,7 @@ fn agent_controls_recording_from_workspace() {
     story.press("*3");
     assert_eq!(story.wants(), ["DELETE mute", "POST variable", "beep"]);
     story.happens(Happened::RecordingAsked(true));
-    assert_eq!(story.wants(), ["POST variable", "beep"], "it is on already");
+    assert_eq!(story.wants(), ["POST variable", "beep"], "recording is already on");
 }
 
 #[test]
@@ -63,9 +63,9 @@ fn denied_recording_beeps_only_if_agent_requested_it() {
         story.press(keys);
         story.part()
     };
-    let wanted = part(&mut story, "*2").expect("it talks");
+    let wanted = part(&mut story, "*2").expect("the call is connected");
     story.call.ruled(Part { is_wanted: false, ..wanted.clone() }, None);
-    assert!(story.wants().is_empty(), "that was asked before");
+    assert!(story.wants().is_empty(), "the request was already sent");
     story.call.ruled(wanted, None);
     assert_eq!(story.wants(), ["beep"]);
     assert_eq!(part(&mut story, "2*"), None);

@@ -85,7 +85,7 @@ fn held_caller_is_requeued_if_agent_left_during_restart() {
     assert_eq!(story.call.acts(), [Act::Work(WorkCommand::Transfer(transfer))]);
     story.happens(Happened::Transferred(Transferred::default()));
     story.ring(8, "borys", true);
-    assert_eq!(story.wants(), ["POST create"], "the music goes on");
+    assert_eq!(story.wants(), ["POST create"], "the hold music continues");
     // If the caller hangs up first, there is nothing to requeue.
     story.call.left(CALLER);
     story.wants();
@@ -115,7 +115,7 @@ fn unanswered_caller_hears_music_when_enqueued_after_restart() {
     let there =
         Inventory { channels: BTreeMap::from([(id, customer.clone())]), bridges: Vec::new() };
     let mut story = Story { call: Call::found(shared(), &customer, &there).expect("a customer") };
-    assert!(story.wants().is_empty(), "it rings on until the cluster has spoken");
+    assert!(story.wants().is_empty(), "the phone keeps ringing until the cluster responds");
     story.call.judge(Verdict::Closed);
     let wants = story.wants();
     assert_eq!(wants[0], "POST answer");
@@ -149,7 +149,7 @@ fn pending_alone_lookup_keeps_music_and_next_offer() {
     story.ring(8, "borys", true);
     story.wants();
     story.call.on_agentless_customer(7, None);
-    assert!(story.wants().is_empty(), "Borys's phone rings on");
+    assert!(story.wants().is_empty(), "Borys's phone keeps ringing");
 }
 
 #[test]
@@ -161,7 +161,7 @@ fn ringing_callback_is_bridged_after_restart() {
         Inventory { channels: BTreeMap::from([customer.clone(), agent]), bridges: Vec::new() };
     let mut story = Story { call: Call::found(shared(), &rings, &there).expect("a customer") };
     story.call.judge(Verdict::WithAgent(acd::ids::OfferToken(7)));
-    assert_eq!(story.wants(), ["work accept"], "nobody is connected with a telephone that rings");
+    assert_eq!(story.wants(), ["work accept"], "a ringing phone must not be bridged");
     story.accepts(7);
     story.call.changed("qc-7-customer", true);
     // The agent's ringback would block all other requests for the channel.
@@ -201,7 +201,7 @@ fn conversation_resumes_after_restart() {
     assert_eq!(call.talks_by(), Some(7));
     let mut story = Story { call };
     story.call.judge(Verdict::WithAgent(acd::ids::OfferToken(7)));
-    assert_eq!(story.wants(), ["tell bridged"], "they talk");
+    assert_eq!(story.wants(), ["tell bridged"], "the call is connected");
     // The agent hung up during the outage.
     let lines = story.call.lines();
     story.call.compare(
@@ -229,18 +229,18 @@ fn noted(recording: &str) -> Story {
 #[test]
 fn recording_can_be_paused_after_restart() {
     let mut story = noted("a/b-2@support,");
-    assert_eq!(story.part(), None, "it is recorded");
+    assert_eq!(story.part(), None, "the call is already being recorded");
     story.press("*3");
     assert_eq!(story.wants()[0], "POST mute");
     // The previous release stores only the name.
     let mut story = noted("a/b-2@support");
-    assert_eq!(story.part(), None, "it is recorded");
+    assert_eq!(story.part(), None, "the call is already being recorded");
     story.press("*3");
     assert_eq!(story.wants()[0], "POST mute");
     let mut story = noted("a/b-1@support");
-    assert_eq!(story.part(), None, "it is paused");
+    assert_eq!(story.part(), None, "the recording is paused");
     story.press("*3");
-    assert!(story.part().is_some(), "it goes on");
+    assert!(story.part().is_some(), "the operation continues");
 }
 
 #[test]
@@ -292,7 +292,7 @@ fn recording_pause_survives_restart_and_hold() {
         let mut story = noted(recording);
         assert_eq!(next_part(&mut story), None, "{recording}");
         story.press("*3");
-        assert!(story.part().is_some(), "{recording}: it goes on");
+        assert!(story.part().is_some(), "{recording}: the recording continues");
     }
     // Without a hold, the same keys end the pause.
     let mut story = noted("a/b-2@support,paused");
@@ -304,7 +304,7 @@ fn recording_pause_survives_restart_and_hold() {
 #[test]
 fn agent_request_to_record_survives_restart() {
     let mut story = noted("a/b-2@support,wanted");
-    let part = next_part(&mut story).expect("it is not paused");
+    let part = next_part(&mut story).expect("the recording is not paused");
     assert!(part.is_wanted);
     assert_eq!(part.place.as_deref(), Some("a/b"));
 }
@@ -330,7 +330,7 @@ fn consultation_survives_restart() {
     let with = |token| Verdict::WithAgent(acd::ids::OfferToken(token));
     story.call.judge(with(7));
     story.call.apply_consult_verdict("question", with(8));
-    assert_eq!(story.wants(), ["tell bridged", "tell bridged"], "nobody is moved");
+    assert_eq!(story.wants(), ["tell bridged", "tell bridged"], "no channel is moved");
     // When the consultation ends, the agent returns to the customer.
     story.call.happened("question", Happened::Closed(Default::default()));
     assert!(story.connects());
@@ -349,7 +349,7 @@ fn conferenced_colleague_keeps_customer_if_agent_leaves_after_restart() {
     assert_eq!(story.wants(), ["work end", "wake parted"]);
     story.happens(Happened::Transferred(Transferred::default()));
     let wants = story.wants();
-    assert!(wants.is_empty(), "nobody hears music: {wants:?}");
+    assert!(wants.is_empty(), "no hold music is played: {wants:?}");
 }
 
 #[test]
@@ -458,7 +458,7 @@ fn transferred_call_keeps_new_queue_after_restart() {
         let channels = BTreeMap::from([customer, anna(&format!("agent,{CALLER},{args}"))]);
         let call = Call::found(shared(), &caller, &Inventory { channels, bridges });
         let mut story = Story { call: call.expect("a customer") };
-        assert_eq!(story.part().expect("they talk").queue, queue, "{args}");
+        assert_eq!(story.part().expect("the call is connected").queue, queue, "{args}");
     }
 }
 

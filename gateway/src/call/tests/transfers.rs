@@ -33,7 +33,7 @@ fn failed_transfer_requeues_customer_if_phone_is_gone() {
     // The transfer is rejected, or times out.
     let mut story = hung_up();
     story.call.notify_transfer_outcome(false);
-    assert_eq!(story.wants(), WAITS[3..], "they hear music already");
+    assert_eq!(story.wants(), WAITS[3..], "hold music is already playing");
     story.call.on_timer(Alarm::PassedOn(7));
     assert!(story.wants().is_empty());
     let mut story = hung_up();
@@ -124,7 +124,7 @@ fn double_hold_ends_when_phone_retrieves_last() {
     story.call.on_phone_hold("qc-7", true);
     story.wants();
     story.happens(Happened::Retrieved(nothing()));
-    assert!(story.wants().is_empty(), "the phone has them on hold");
+    assert!(story.wants().is_empty(), "the phone has put the call on hold");
     story.call.on_phone_hold("qc-7", false);
     assert!(story.connects());
 }
@@ -137,7 +137,7 @@ fn conversation_ends_with_agent_channel_unless_transferring() {
     assert!(!story.call.ends_with("qc-7"));
     let mut story = Story::waiting();
     story.ring(7, "anna", true);
-    assert!(!story.call.ends_with("qc-7"), "it rings");
+    assert!(!story.call.ends_with("qc-7"), "the phone is ringing");
 }
 
 #[test]
@@ -172,7 +172,7 @@ fn replacement_caller_keeps_talking_then_enters_outcome_context() {
     let mut story = Story::talking();
     story.call.replace_caller_channel(OLEH);
     story.call.left(CALLER);
-    assert_eq!(story.wants(), ["POST variable"], "Asterisk has connected the two");
+    assert_eq!(story.wants(), ["POST variable"], "Asterisk has bridged the two parties");
     story.call.gone("qc-7", 16);
     story.wants();
     story.happens(Happened::WrapUpStarted("anna".into()));

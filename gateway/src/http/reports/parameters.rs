@@ -207,7 +207,7 @@ mod tests {
     /// Resolves a query's period at 14:00 on 2026-12-21 in Kyiv.
     fn range(query: &str) -> Result<(u64, Option<u64>), Problem> {
         let query = Query::parse(Some(query), &["from", "to"].map(own)).expect("parameters");
-        let zone = TimeZone::get("Europe/Kyiv").expect("it is built in");
+        let zone = TimeZone::get("Europe/Kyiv").expect("the time zone is built in");
         let now = Timestamp::from_millisecond(1_797_854_400_000).expect("a time");
         Period::parse(&query)?.range(&zone, now)
     }
@@ -220,7 +220,7 @@ mod tests {
         assert_eq!(range("from=2026-12-20&to=2026-12-21"), Ok((yesterday, Some(today))));
         assert_eq!(range("from=2026-12-21T00:00:00%2B02:00"), Ok((today, None)));
         assert_eq!(range("from=2026-12-20T22:00:00Z"), Ok((today, None)));
-        assert_eq!(range("from=1912-01-01"), Ok((0, None)), "before there was log time");
+        assert_eq!(range("from=1912-01-01"), Ok((0, None)), "dates before the epoch clamp to zero");
         assert!(range("to=9999-12-31").is_ok_and(|(_, to)| to > Some(today)));
         for (wrong, name) in [
             ("from=yesterday", "from"),
@@ -252,7 +252,7 @@ mod tests {
         assert_eq!(parse_counted_as("in-target"), Ok(api::CountedAs::AnsweredInTarget));
         assert_eq!(parse_counted_as("repeat"), Ok(api::CountedAs::Repeat));
         assert_eq!(parse_counted_as("called"), Ok(api::CountedAs::Called));
-        let refused = parse_counted_as("unknown").expect_err("it is none");
+        let refused = parse_counted_as("unknown").expect_err("the value is invalid");
         assert!(format!("{refused:?}").contains("offered, answered, in-target, "), "{refused:?}");
     }
 
@@ -287,7 +287,7 @@ mod tests {
     #[test]
     fn outcomes_and_channels_use_record_labels() {
         assert_eq!(parse_outcome("waited-too-long"), Ok(stored::Outcome::WaitedTooLong as i32));
-        let refused = parse_outcome("unspecified").expect_err("it is none");
+        let refused = parse_outcome("unspecified").expect_err("the value is invalid");
         assert!(format!("{refused:?}").contains("handled, abandoned, "), "{refused:?}");
         assert_eq!(parse_channel("email"), Ok(stored::Channel::Email as i32));
         assert!(parse_channel("fax").is_err());

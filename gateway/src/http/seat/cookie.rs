@@ -298,7 +298,7 @@ mod tests {
         };
         assert_eq!(found(&format!("a=b; qc_session={SECRET}; c")), SessionSecret::parse(SECRET));
         let both = format!("qc_session={SECRET}; qc_session={newer}");
-        assert_eq!(found(&both), SessionSecret::parse(&newer), "the last one");
+        assert_eq!(found(&both), SessionSecret::parse(&newer), "the last value wins");
         let key = SECRET.replace("qs_", "qc_");
         for none in [
             "",
@@ -353,7 +353,7 @@ mod tests {
             assert!(set_refresh_token(&pages, token, &mut response));
             for cookie in response.get_all(SET_COOKIE) {
                 let pair = cookie.to_str().unwrap().split(';').next().unwrap();
-                assert!(pair.len() <= 4_096, "browsers would drop it");
+                assert!(pair.len() <= 4_096, "browsers would drop an oversized cookie");
                 jar.append(COOKIE, HeaderValue::try_from(pair).unwrap());
             }
         };
@@ -368,7 +368,7 @@ mod tests {
         assert_eq!(
             response.get_all(SET_COOKIE).iter().count(),
             6,
-            "three, with and without Domain"
+            "three cookies, each with and without Domain"
         );
         assert_eq!(renewal(&pages, &sent("__Secure-qc_renewal=abc~")), None, "a part is missing");
         assert!(!set_refresh_token(&pages, &"a".repeat(12_001), &mut HeaderMap::new()));

@@ -47,22 +47,26 @@ mod tests {
     #[test]
     fn browser_remembers_its_most_recent_users() {
         let mut browser = with(None, "anna", derive);
-        let hers = name(Some(&browser), " Anna", derive).expect("she has just signed in");
+        let hers = name(Some(&browser), " Anna", derive).expect("the user has just signed in");
         assert_eq!(name(Some(&browser), "ihor", derive), None);
         assert_eq!(name(None, "anna", derive), None);
         assert_eq!(name(Some(&browser), "anna", |text| text.to_owned()), None, "elsewhere");
         let other = with(None, "anna", derive);
-        assert_ne!(name(Some(&other), "anna", derive), Some(hers.clone()), "another browser");
+        assert_ne!(
+            name(Some(&other), "anna", derive),
+            Some(hers.clone()),
+            "another browser gets another name"
+        );
 
         for person in ["ihor", "anna", "ihor"] {
             browser = with(Some(&browser), person, derive);
         }
-        assert_eq!(browser.split('.').count(), 3, "each once: {browser}");
+        assert_eq!(browser.split('.').count(), 3, "each entry appears once: {browser}");
         assert_eq!(name(Some(&browser), "anna", derive), Some(hers));
         for number in 0..USERS_MAX {
             browser = with(Some(&browser), &format!("agent-{number}"), derive);
         }
-        assert_eq!(name(Some(&browser), "anna", derive), None, "long ago");
+        assert_eq!(name(Some(&browser), "anna", derive), None, "the oldest entry is evicted");
         assert_eq!(browser.split('.').count(), 1 + USERS_MAX);
     }
 }

@@ -332,7 +332,10 @@ mod tests {
         ] {
             assert!(domain(address, &[others]).is_err(), "{address} {others}");
         }
-        assert!(domain("http://kyiv.desk.example", &[]).is_err(), "passwords can be read");
+        assert!(
+            domain("http://kyiv.desk.example", &[]).is_err(),
+            "plain HTTP would expose passwords"
+        );
     }
 
     #[test]

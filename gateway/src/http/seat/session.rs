@@ -589,10 +589,16 @@ mod tests {
         assert!(desk.handle_news(opened()));
         for _ in 0..2 {
             tokio::time::advance(2 * SESSION_OPEN_WINDOW).await;
-            assert!(desk.handle_news(broken()) && desk.look.is_some(), "no other city knows more");
+            assert!(
+                desk.handle_news(broken()) && desk.look.is_some(),
+                "no other site has newer state"
+            );
             assert!(desk.judge(Some(true)));
         }
-        assert!(matches!(desk.shown.borrow().what, What::State(_)), "the page shows what it had");
+        assert!(
+            matches!(desk.shown.borrow().what, What::State(_)),
+            "the page keeps its last state"
+        );
     }
 
     #[tokio::test(start_paused = true)]
@@ -600,7 +606,7 @@ mod tests {
         let mut desk = desk(|_| Side::Cluster).await;
         let mut page = desk.connect(None);
         assert!(desk.handle_news(opened()) && desk.handle_news(broken()));
-        assert!(!desk.is_broken, "the page was there a moment ago");
+        assert!(!desk.is_broken, "the page was connected a moment ago");
 
         // The workspace may have failed over to another site since.
         tokio::time::advance(2 * SESSION_OPEN_WINDOW).await;
@@ -608,16 +614,20 @@ mod tests {
         assert!(desk.is_broken && desk.look.is_some());
         assert!(desk.judge(Some(true)) && !desk.is_broken);
         tokio::time::advance(2 * SESSION_OPEN_WINDOW).await;
-        assert!(desk.handle_news(broken()) && desk.look.is_none(), "no node opens another");
+        assert!(desk.handle_news(broken()) && desk.look.is_none(), "no node opens another session");
         assert_eq!(page.next().await.as_deref(), Some(&b"retry: 300\n\n"[..]));
-        assert_eq!(page.next().await, Some(event("cut-off", &json!({}))), "it goes elsewhere");
+        assert_eq!(
+            page.next().await,
+            Some(event("cut-off", &json!({}))),
+            "the page is told to switch sites"
+        );
         assert_eq!(page.next().await, None);
 
         let mut page = desk.connect(Some(1));
-        assert!(desk.is_broken && desk.look.is_some(), "the agent may be elsewhere by now");
+        assert!(desk.is_broken && desk.look.is_some(), "the agent may have moved to another site");
         assert!(!desk.judge(Some(false)));
         page.next().await.expect("the first line");
-        let over = page.next().await.expect("it is told");
+        let over = page.next().await.expect("the event is delivered");
         assert_eq!(over, event("over", &json!({ "why": "taken-over", "by": null })));
     }
 }

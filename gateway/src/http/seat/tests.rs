@@ -76,7 +76,7 @@ impl Answer {
                 }
             }
         };
-        timeout(PATIENCE, next).await.expect("it goes on or ends")
+        timeout(PATIENCE, next).await.expect("the stream continues or ends")
     }
 }
 
@@ -113,8 +113,8 @@ impl Gateway {
             "{request} HTTP/1.1\r\nHost: here\r\nConnection: close\r\nContent-Type: application/json\r\n\
              Content-Length: {length}\r\n{headers}\r\n{body}"
         );
-        let mut stream = TcpStream::connect(self.address).await.expect("it listens");
-        stream.write_all(request.as_bytes()).await.expect("it reads");
+        let mut stream = TcpStream::connect(self.address).await.expect("a listen address");
+        stream.write_all(request.as_bytes()).await.expect("the peer is reading");
         let mut body = BufReader::new(stream);
         let mut lines = Vec::new();
         loop {
@@ -226,7 +226,7 @@ async fn head_requests_succeed_without_side_effects() {
             assert_eq!(head.header(name), whole.header(name), "{path}");
         }
         let mut body = Vec::new();
-        head.body.read_to_end(&mut body).await.expect("it ends");
+        head.body.read_to_end(&mut body).await.expect("the stream ends");
         assert_eq!(body, b"", "{path}");
     }
     assert_eq!(gateway.ask("agent", "HEAD /seat/events", "").await.status, 405);
@@ -280,7 +280,7 @@ async fn phone_site_defaults_to_agent_home_site() {
         assert_eq!(phone().await, json!({ "phone": "305", "site": city, "alone": alone }));
     }
     let lists = gateway.ask("agent", "GET /seat/choices", "").await.json().await;
-    assert_eq!(lists["cities"], json!(["kyiv"]), "those that have nodes");
+    assert_eq!(lists["cities"], json!(["kyiv"]), "only sites with nodes are listed");
 }
 
 #[tokio::test]
@@ -465,7 +465,7 @@ async fn late_change_is_rejected_but_retry_gets_first_outcome() {
     gateway.node.set_time(UNTIL_MS - 5_000);
     assert_eq!(ask("first").await, (None, 1));
     gateway.node.set_time(UNTIL_MS);
-    assert_eq!(ask("first").await, (None, 1), "it was made in time");
+    assert_eq!(ask("first").await, (None, 1), "the request was made before its deadline");
     assert_eq!(ask("second").await, (Some("too-late".to_owned()), 1));
 
     // The gateway does not retry past the deadline either.
@@ -491,9 +491,9 @@ async fn webhook_registration_is_idempotent_and_secret_shown_once() {
     let again = gateway.send(put, &headers, &hook).await;
     let known = json!({ "webhook": "crm", "revision": 1, "secret": null });
     assert_eq!((again.status, again.json().await), (201, known));
-    assert_eq!(gateway.node.changes().len(), 1, "it was done before");
+    assert_eq!(gateway.node.changes().len(), 1, "a retry is not applied again");
 
     let other = gateway.send(put, &headers, &hook.replace("hook", "other")).await;
     assert_eq!(other.status, 201);
-    assert_eq!(gateway.node.changes().len(), 2, "it is another request");
+    assert_eq!(gateway.node.changes().len(), 2, "a different request is applied");
 }

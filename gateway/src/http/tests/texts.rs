@@ -41,7 +41,7 @@ proptest! {
         prop_assert_eq!(&data["data"]["queue"], &json!(text));
 
         let page = CardUrl::new("https://crm.example/?name={name}&id={contact}").expect("a URL");
-        let contact = ContactId::new("c-1").expect("an id");
+        let contact = ContactId::new("c-1").expect("a valid ID");
         let attributes = Attributes::new(&encoded).expect("few");
         if let Some(url) = page.of(&contact, Channel::Voice, &attributes) {
             let query = url.split_once('?').map(|(_, query)| query);

@@ -159,8 +159,8 @@ fn events_match_released_format() {
         let events = vec![stored::Event { event: Some(event) }];
         let happened = Happened { index: 41, stamp_ms: STAMP_MS, events };
         let told = written(&happened, api::Token { epoch: 5, index: 41 }, "//c");
-        let told = told.expect("it is for programs");
-        let told = told.strip_prefix("id: 5-41\ndata: ").expect("a place, and the event");
+        let told = told.expect("the event is published to integrations");
+        let told = told.strip_prefix("id: 5-41\ndata: ").expect("an ID followed by the event");
         let expected = json!({
             "specversion": "1.0",
             "id": format!("5-41-{kind}-{subject}-0"),

@@ -472,13 +472,16 @@ mod tests {
         status.config = Some(config);
         let shown = json!(queue(&status));
         let judged_by = json!({ "service_level": 0.75, "from_ms": 1_797_876_000_000_u64 });
-        assert_eq!(shown["judged_by"], judged_by, "a single contact says nothing yet");
+        assert_eq!(shown["judged_by"], judged_by, "a single contact is too small a sample");
         assert_eq!(shown["target"], json!({ "percent": 80, "within_ms": 20_000 }));
         status.metrics = Some(metrics(20, 10));
         let shown = json!(queue(&status));
         let judged_by = json!({ "service_level": 0.5, "from_ms": 1_797_876_900_000_u64 });
         assert_eq!(shown["judged_by"], judged_by);
-        assert_eq!(shown["service_level"], 0.5652, "of both quarters, as released");
+        assert_eq!(
+            shown["service_level"], 0.5652,
+            "the service level covers both 15-minute intervals, as released"
+        );
         let unused = json!(queue(&api::QueueStatus::default()));
         assert_eq!(unused["service_level"], Value::Null);
     }

@@ -309,7 +309,7 @@ mod tests {
         let mut lanes = lanes(&["a1", "b1", "a2", "b2", "c1"]);
         let now = Instant::now();
         assert_eq!(sent(&mut lanes, now), ["a1", "b1", "c1"]);
-        assert_eq!(lanes.due(), None, "something has to arrive first");
+        assert_eq!(lanes.due(), None, "nothing is due until an event arrives");
         lanes.taken("b");
         assert_eq!(sent(&mut lanes, now), ["b2"]);
         assert_eq!(lanes.oldest().map(|letter| &*letter.id), Some("a1"));
@@ -350,7 +350,7 @@ mod tests {
         let mut now = Instant::now();
         for _ in 0..2 * POISON_REJECTIONS_MAX {
             assert_eq!(sent(&mut lanes, now), ["a1"]);
-            assert_eq!(lanes.refused("a", now), None, "it may be the receiver");
+            assert_eq!(lanes.refused("a", now), None, "the receiver may be at fault");
             now += PACE.most;
         }
         for round in 1..=POISON_REJECTIONS_MAX {
@@ -376,7 +376,7 @@ mod tests {
         assert!(lanes.is_down());
         for expected in ["a1", "b1", "c1"] {
             now += PACE.first;
-            assert_eq!(sent(&mut lanes, now), [expected], "another one each time");
+            assert_eq!(sent(&mut lanes, now), [expected], "a different event is sent each time");
             lanes.refused(&expected[..1], now);
             assert_eq!(lanes.due(), Some(now + PACE.first));
         }

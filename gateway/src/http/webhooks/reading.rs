@@ -270,7 +270,7 @@ mod tests {
         });
         let happened = Happened { index: 7, stamp_ms: 1_797_877_800_123, events: events.into() };
         let [before, token] = [6, 7].map(|index| api::Token { epoch: 1, index });
-        let letters = reader.letters(&happened, before, token).await.expect("nobody is asked");
+        let letters = reader.letters(&happened, before, token).await.expect("no lookup is needed");
         let got = letters.iter().map(|letter| {
             let event: serde_json::Value = serde_json::from_slice(&letter.body).expect("JSON");
             (letter.subject.clone(), event["type"].to_string())

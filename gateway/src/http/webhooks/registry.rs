@@ -261,7 +261,7 @@ mod tests {
 
         webhook.revision = 2;
         let later = json!(webhook_view(&webhook, 9));
-        assert_eq!(later["sent_by"], Value::Null, "it has fallen silent");
+        assert_eq!(later["sent_by"], Value::Null, "the gateway has stopped reporting");
         assert_eq!((&later["tested"], &later["test_failure"]), (&json!(false), &Value::Null));
     }
 }

@@ -38,8 +38,8 @@ impl Post {
     /// Responds with `status` and returns the event's id.
     fn answer(self, status: StatusCode) -> String {
         let event: Value = serde_json::from_slice(&self.body).expect("JSON");
-        self.answer.send(status).expect("the gateway waits");
-        event["id"].as_str().expect("an id").to_owned()
+        self.answer.send(status).expect("the gateway is waiting");
+        event["id"].as_str().expect("a valid ID").to_owned()
     }
 }
 
@@ -64,7 +64,7 @@ impl Crm {
 
     /// Returns the next event, after verifying its signature.
     async fn next(&mut self) -> Post {
-        let post = self.0.recv().await.expect("the receiver runs");
+        let post = self.0.recv().await.expect("the receiver is running");
         let header = |name: &str| post.head.headers[name].to_str().expect("ASCII");
         let seconds = header("webhook-timestamp").parse().expect("a number");
         let (secret, at) = (Secret::new(SECRET), UNIX_EPOCH + Duration::from_secs(seconds));
@@ -89,9 +89,9 @@ async fn take(
     posts: &mpsc::UnboundedSender<Post>,
 ) -> Result<Response<Empty<Bytes>>, Infallible> {
     let (head, body) = request.into_parts();
-    let body = body.collect().await.expect("it arrives whole").to_bytes();
+    let body = body.collect().await.expect("the whole body arrives").to_bytes();
     let (answer, status) = oneshot::channel();
-    posts.send(Post { head, body, answer }).expect("the test runs");
+    posts.send(Post { head, body, answer }).expect("the test is running");
     let response = Response::builder().header(LOCATION, "/elsewhere");
     // A finished test sends no response.
     let status = status.await.unwrap_or(StatusCode::SERVICE_UNAVAILABLE);
@@ -152,7 +152,7 @@ impl Scene {
     async fn entry(&self, index: u64, letters: Vec<Letter>, is_torn: bool) {
         let token = api::Token { epoch: 1, index };
         let read = Read { token, stamp_ms: now_ms(), letters, is_torn };
-        assert!(self.reads.send(read).await.is_ok(), "the delivery runs");
+        assert!(self.reads.send(read).await.is_ok(), "the delivery task is running");
     }
 
     /// Waits until the reported progress satisfies `is_it`.
@@ -160,7 +160,7 @@ impl Scene {
         &mut self,
         is_it: impl FnMut(&stored::WebhookProgress) -> bool,
     ) -> stored::WebhookProgress {
-        self.progress.wait_for(is_it).await.expect("the delivery runs").clone()
+        self.progress.wait_for(is_it).await.expect("the delivery task is running").clone()
     }
 }
 
@@ -218,7 +218,7 @@ async fn receiver_gets_all_events_in_order_after_outage() {
         scene.read(index, id).await;
     }
     let off = scene.told(|told| told.waiting == 8 && told.failure.is_some()).await;
-    assert_eq!(off.index, 0, "it goes on before the first one");
+    assert_eq!(off.index, 0, "delivery resumes before the first event");
 
     let mut crm = Crm::start(socket.listen(16).expect("a listener"));
     let taken = crm.take(8).await;
@@ -323,7 +323,7 @@ async fn rejected_event_blocks_only_its_contact() {
     scene.read(4, "b2").await;
     assert_eq!(crm.take(2).await, ["b1", "b2"]);
     let behind = scene.told(|told| told.waiting == 2).await;
-    assert_eq!(behind.index, 0, "everything after it may be sent again");
+    assert_eq!(behind.index, 0, "all later events may be redelivered");
     let why = "the receiver responded with status 307 Temporary Redirect";
     assert_eq!(behind.failure.as_deref(), Some(why));
 
@@ -366,7 +366,7 @@ async fn private_address_is_called_only_if_allowed() {
         let why = "127.0.0.1 is a private address and is not on the allow list";
         assert_eq!(told.failure.as_deref(), Some(why));
     }
-    assert!(crm.0.try_recv().is_err(), "it was asked nothing");
+    assert!(crm.0.try_recv().is_err(), "the receiver got no request");
     // The same address in IPv4-mapped form.
     let scene = Scene::start(address, &["::ffff:127.0.0.1"], true);
     scene.read(1, "a1").await;
@@ -382,7 +382,7 @@ async fn receiver_gets_nothing_after_410() {
     let told = scene.told(|told| told.gone).await;
     assert_eq!(told.index, 0);
     scene.read(3, "b1").await;
-    assert!(crm.0.try_recv().is_err(), "it is left alone");
+    assert!(crm.0.try_recv().is_err(), "no request is sent");
 }
 
 #[tokio::test]
@@ -394,7 +394,8 @@ async fn receiver_is_notified_of_missed_events() {
     assert_eq!(event["type"], "quorumcall.webhook.events-missed");
     assert_eq!((&event["subject"], &event["source"]), (&json!("crm"), &json!("//c")));
     assert_eq!(event["data"]["from"], "1970-01-01T00:00:01Z");
-    let missed = scene.told(|told| told.missed.is_some()).await.missed.expect("just seen");
+    let missed =
+        scene.told(|told| told.missed.is_some()).await.missed.expect("the value was just observed");
     assert_eq!((missed.from_ms, missed.told_ms), (1_000, None));
     post.answer(StatusCode::OK);
     scene.told(|told| told.missed.is_some_and(|missed| missed.told_ms.is_some())).await;
@@ -413,7 +414,7 @@ async fn each_revision_gets_its_own_test_event() {
         Some("the receiver responded with status 404 Not Found")
     );
     scene.read(1, "a1").await;
-    assert_eq!(crm.take(1).await, ["a1"], "it gets events all the same");
+    assert_eq!(crm.take(1).await, ["a1"], "the webhook still receives events");
     let told = scene.told(|told| told.waiting == 0 && told.index == 1).await;
     assert_eq!(told.failure, None);
 }

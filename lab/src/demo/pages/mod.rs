@@ -128,13 +128,13 @@ mod tests {
     fn gateway_parses_generated_config() {
         let folder = tempfile::tempdir().expect("a folder");
         let path = folder.path().join("pages.toml");
-        let listen = "127.0.0.1:40123".parse().expect("an address");
+        let listen = "127.0.0.1:40123".parse().expect("a valid address");
         let identity = Path::new("/tmp/a \"b\"/desktops.identity");
         let text = config(identity, listen, "http://127.0.0.1:40124");
         std::fs::write(&path, text).expect("writable");
         let served = gateway::Served::load(&path).expect("a configuration");
         assert_eq!(served.identity, identity);
-        let http = served.http.expect("it answers browsers");
+        let http = served.http.expect("the gateway serves HTTP");
         assert_eq!(http.listen, listen);
         assert!(http.pages.is_some());
     }

@@ -202,7 +202,7 @@ mod tests {
                 _ => (401, ""),
             };
             let answer = format!("HTTP/1.1 {status} Said\r\n{more}content-length: 0\r\n\r\n");
-            stream.write_all(answer.as_bytes()).await.expect("it reads");
+            stream.write_all(answer.as_bytes()).await.expect("the peer is reading");
         }
     }
 
@@ -224,9 +224,9 @@ mod tests {
         tasks.spawn(gateway(behind));
         tasks.spawn(Arc::new(proxy).open(listener));
         let open = async |path: &str, cookie: &str| {
-            let mut stream = TcpStream::connect(own).await.expect("it listens");
+            let mut stream = TcpStream::connect(own).await.expect("a listen address");
             let request = format!("GET {path} HTTP/1.1\r\nCookie: {cookie}\r\n\r\n");
-            stream.write_all(request.as_bytes()).await.expect("it reads");
+            stream.write_all(request.as_bytes()).await.expect("the peer is reading");
             stream.shutdown().await.expect("open");
             let mut answer = String::new();
             stream.read_to_string(&mut answer).await.expect("an answer");

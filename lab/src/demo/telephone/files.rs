@@ -77,8 +77,8 @@ mod tests {
 
     fn access() -> Access {
         Access {
-            sip: "192.0.2.7:15060".parse().expect("an address"),
-            ari: "127.0.0.1:40123".parse().expect("an address"),
+            sip: "192.0.2.7:15060".parse().expect("a valid address"),
+            ari: "127.0.0.1:40123".parse().expect("a valid address"),
             password: "secret".into(),
         }
     }
@@ -108,7 +108,7 @@ mod tests {
         fs::write(&path, gateway(identity, &access())).expect("writable");
         let served = ::gateway::Served::load(&path).expect("a configuration");
         assert_eq!(served.identity, identity);
-        let config = served.connector.expect("an Asterisk");
+        let config = served.connector.expect("an Asterisk connector is configured");
         assert_eq!(config.asterisk.address, "127.0.0.1:40123");
         let dialled = config.phones.endpoint("kyiv", "olena", "lviv");
         assert_eq!(dialled.as_deref(), Some("Local/olena@agents/n"));

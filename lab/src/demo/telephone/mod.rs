@@ -182,7 +182,7 @@ mod tests {
         let host = IpAddr::from(Ipv4Addr::LOCALHOST);
         let first = access(host).expect("free ports");
         assert!(!answers(first.sip).await);
-        let phone = UdpSocket::bind(first.sip).await.expect("it is free");
+        let phone = UdpSocket::bind(first.sip).await.expect("the port is free");
         let other = access(host).expect("free ports");
         assert_ne!((first.sip, first.password), (other.sip, other.password));
         tokio::spawn(async move {

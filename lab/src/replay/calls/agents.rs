@@ -127,7 +127,7 @@ mod tests {
         assert_ne!(ids[0], ids[1]);
         assert!(
             NameTable::default().key(&"ы".repeat(101), 1).is_none(),
-            "longer than a name can be"
+            "an overlong name is rejected"
         );
     }
 

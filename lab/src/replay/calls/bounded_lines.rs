@@ -121,7 +121,7 @@ mod tests {
         for (end, extra) in [("\r\n", 0), ("\n", 1), ("\r\n", 1), ("\n", 2), ("\n", 100_000)] {
             let input = format!("{fits}{}{end}next", "x".repeat(extra));
             let first = if extra == 0 { "4096 bytes" } else { "TooLong" };
-            assert_eq!(all(input.as_bytes()), [first, "4 bytes"], "{extra} over");
+            assert_eq!(all(input.as_bytes()), [first, "4 bytes"], "{extra} bytes over the limit");
         }
         let unended = "x".repeat(LINE_BYTES_MAX + 3);
         assert_eq!(all(unended.as_bytes()), ["TooLong"]);
@@ -130,6 +130,10 @@ mod tests {
     #[test]
     fn cr_ends_lines_in_files_without_lf() {
         assert_eq!(all(b"one\rtwo2\r\rthree"), ["3 bytes", "4 bytes", "0 bytes", "5 bytes"]);
-        assert_eq!(all(b"o\ne\rtwo2"), ["1 bytes", "6 bytes"], "not if there is one");
+        assert_eq!(
+            all(b"o\ne\rtwo2"),
+            ["1 bytes", "6 bytes"],
+            "CR does not end lines in a file with LF"
+        );
     }
 }

@@ -219,7 +219,7 @@ mod tests {
             assert_eq!(order.doubt(text), None, "{text}");
             assert_eq!(order.date(text), Ok(first_of_february()), "{text}");
         }
-        assert_eq!(order.doubt("2/2/1999"), None, "the same either way");
+        assert_eq!(order.doubt("2/2/1999"), None, "the date is the same in either order");
         assert_eq!(order.date("2/13/1999 12:00:00 AM"), Ok(jiff::civil::date(1999, 2, 13)));
     }
 
@@ -252,9 +252,12 @@ mod tests {
     fn conflicting_date_orders_are_rejected() {
         let mut order = DateOrder::default();
         order.learn(2, "13/2/1999").expect("a date");
-        order.learn(3, "no date").expect("it tells nothing");
-        order.learn(4, "1999-02-14").expect("it needs no order");
-        let error = order.learn(5, "2/14/1999").expect_err("month first").to_string();
+        order.learn(3, "no date").expect("a non-date is ignored");
+        order.learn(4, "1999-02-14").expect("an ISO date is unambiguous");
+        let error = order
+            .learn(5, "2/14/1999")
+            .expect_err("a month-first date conflicts with the learned order")
+            .to_string();
         assert_eq!(
             error,
             "the date 2/14/1999 on line 5 orders day and month differently from 13/2/1999 on line 2"

@@ -144,7 +144,8 @@ fn each_invalid_field_has_its_own_reason() {
 
 #[test]
 fn harmless_anomalies_are_accepted() {
-    with(QUEUED, "customer_id", "6.02701E+11").expect("a spreadsheet ate the customer");
+    with(QUEUED, "customer_id", "6.02701E+11")
+        .expect("a customer ID mangled by a spreadsheet is accepted");
     let call = with(QUEUED, "server", "NO_SERVER").expect("a call");
     assert!(matches!(call.ending, Ending::Answered { server: None, service: Some(_) }));
     let call = with(QUEUED, "vru_entry", "13:45:40").expect("a call");
@@ -163,7 +164,7 @@ fn call_can_span_midnight() {
     let call = &log.calls[0];
     assert_eq!(call.arrival().since(call.asked), Millis::seconds(6));
     assert_eq!(call.wait_end().since(call.asked), Millis::seconds(33));
-    assert_eq!(skipped(&log), [("duplicate-id", 1)], "both ways to write it are read");
+    assert_eq!(skipped(&log), [("duplicate-id", 1)], "both notations are parsed");
 }
 
 #[test]
@@ -173,7 +174,7 @@ fn truncated_last_line_is_counted() {
     assert_eq!((log.calls.len(), skipped(&log)), (1, vec![("wrong-column-count", 1)]));
     let whole = format!("{HEADER}\n{AT_ONCE}\n{QUEUED}");
     let log = CallLog::read(whole.as_bytes()).expect("a call log");
-    assert_eq!((log.calls.len(), log.data_lines), (2, 2), "a missing last line end is no loss");
+    assert_eq!((log.calls.len(), log.data_lines), (2, 2), "a missing final newline loses no data");
 }
 
 #[test]
@@ -199,7 +200,8 @@ fn columns_are_found_by_name() {
 
 #[test]
 fn non_call_log_is_rejected() {
-    let refused = |input: &[u8]| CallLog::read(input).expect_err("no call log").to_string();
+    let refused =
+        |input: &[u8]| CallLog::read(input).expect_err("the input is not a call log").to_string();
     assert_eq!(refused(b""), "the file is empty");
     assert_eq!(refused(&[b'x'; 10_000]), "the first line is longer than 4,096 bytes");
     assert_eq!(refused(b"name\tage\tdate\n"), "no call log header found in the first 20 lines");

@@ -399,9 +399,9 @@ mod tests {
         let unavailable = api::answer::Unavailable { message: "no leader".into(), leader: None };
         let unknown = api::answer::Unknown { message: "no answer in time".into() };
         for error in [
-            answered(Answer::Unavailable(unavailable)).expect_err("not carried out"),
-            answered(Answer::Unknown(unknown)).expect_err("nobody knows"),
-            fate(api::Answer::default()).expect_err("nothing was said"),
+            answered(Answer::Unavailable(unavailable)).expect_err("the command was not applied"),
+            answered(Answer::Unknown(unknown)).expect_err("the outcome is unknown"),
+            fate(api::Answer::default()).expect_err("an empty response is an error"),
             late(),
         ] {
             assert!(!is_final(&error), "{error}");

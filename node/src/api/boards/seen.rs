@@ -119,7 +119,7 @@ mod tests {
             replay: false,
             rules: Some(acd::limits::CLUSTER_VERSION_MAX),
         };
-        assert!(apply("olena", init.into()), "there is a city");
+        assert!(apply("olena", init.into()), "a site exists");
         let (principal, roles) = (PrincipalId::new("edge").unwrap(), Roles::of(&[Role::Ingress]));
         let edge = ConfigCommand::PutPrincipal {
             principal,

@@ -296,7 +296,7 @@ mod tests {
     fn rank_is_relative_to_unfiltered_list() {
         let all = [40, 10, 30, 20, 50];
         assert_eq!(numbers(all.into_iter(), &[20, 50]), [2, 5]);
-        assert_eq!(numbers(all.into_iter(), &[50, 10, 30]), [5, 1, 3], "in any order");
+        assert_eq!(numbers(all.into_iter(), &[50, 10, 30]), [5, 1, 3], "the order does not matter");
         assert_eq!(numbers([10, 20].into_iter(), &[10, 20]), [1, 2]);
     }
 }

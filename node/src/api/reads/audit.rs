@@ -103,7 +103,7 @@ mod tests {
                 None => return told,
             }
         }
-        panic!("there is no end");
+        panic!("pagination does not terminate");
     }
 
     #[test]

@@ -148,8 +148,8 @@ mod tests {
     #[test]
     fn lost_site_is_incomplete_from_its_last_answer() {
         assert_eq!(unmerged_since(Lost, &[node(false, false)]), AT);
-        assert_eq!(unmerged_since(Lost, &[None]), Some(LogTime(0)), "it never answered");
-        assert_eq!(unmerged_since(Lost, &[]), None, "a witness runs no island");
+        assert_eq!(unmerged_since(Lost, &[None]), Some(LogTime(0)), "the node never responded");
+        assert_eq!(unmerged_since(Lost, &[]), None, "a witness has no island mode");
     }
 
     #[test]

@@ -373,10 +373,10 @@ mod tests {
             };
             found.amendments.into_iter().map(score).collect()
         };
-        assert_eq!(told(0, 1..4), [3, 2, 1], "in no file yet");
-        assert_eq!(told(3, 1..4), [3, 2, 1], "in both");
-        assert_eq!(told(2, 2..5), [4, 3, 2, 1], "a part in both");
-        assert_eq!(told(3, 4..4), [3, 2, 1], "in a file alone");
+        assert_eq!(told(0, 1..4), [3, 2, 1], "the records are not on disk yet");
+        assert_eq!(told(3, 1..4), [3, 2, 1], "the records are both in memory and on disk");
+        assert_eq!(told(2, 2..5), [4, 3, 2, 1], "some records are both in memory and on disk");
+        assert_eq!(told(3, 4..4), [3, 2, 1], "the records are only on disk");
     }
 
     #[test]

@@ -263,7 +263,7 @@ mod tests {
                 let found = read_all(start..end, limit, newest_first, |wanted| {
                     drill_down_page(&store, &recent, wanted, |logged| Some(logged.index))
                 });
-                assert_eq!(found, [1, 2, 3, 4], "{on_disk} on the disk, {limit} a page");
+                assert_eq!(found, [1, 2, 3, 4], "{on_disk} on disk, {limit} per page");
             }
         }
     }

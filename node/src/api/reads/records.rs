@@ -326,7 +326,11 @@ mod tests {
         let keep = Retention { contacts, ..Retention::default() };
         assert_eq!(deleted_before(day(50), now, keep), Some(day(70)));
         assert_eq!(deleted_before(day(70), now, keep), None);
-        assert_eq!(deleted_before(LogTime(0), now, keep), None, "whatever there is");
+        assert_eq!(
+            deleted_before(LogTime(0), now, keep),
+            None,
+            "an unbounded query covers whatever is retained"
+        );
         assert_eq!(deleted_before(day(50), now, Retention::default()), None);
     }
 }

@@ -140,7 +140,7 @@ mod tests {
                     }
                     after = next;
                 }
-                assert_eq!(found, [3, 4, 6, 7, 8], "{on_disk} on the disk, {limit} a page");
+                assert_eq!(found, [3, 4, 6, 7, 8], "{on_disk} on disk, {limit} per page");
             }
         }
     }

@@ -191,7 +191,7 @@ mod tests {
             answers.push(all.iter().filter_map(has).collect::<Vec<_>>());
         }
         answers.dedup();
-        assert_eq!(answers.len(), 1, "it depends on what is on the disk: {answers:?}");
+        assert_eq!(answers.len(), 1, "the result must not depend on what is on disk: {answers:?}");
         answers.remove(0)
     }
 
@@ -237,7 +237,11 @@ mod tests {
         }
         assert_eq!(found(&all, "04567", None), [0; 0]);
         assert_eq!(found(&all, "оксана KOVAL refund", None), [1, 2, 3]);
-        assert_eq!(found(&all, "Oksana коваль 4999", None), [2], "in the other script");
+        assert_eq!(
+            found(&all, "Oksana коваль 4999", None),
+            [2],
+            "the search matches across scripts"
+        );
         assert_eq!(found(&all, "refund", Some("complaint")), [1]);
         assert_eq!(found(&all, "", Some("sale")), [2, 3]);
         assert_eq!(found(&all, "nothing of this", None), [0; 0]);

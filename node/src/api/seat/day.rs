@@ -248,7 +248,7 @@ mod tests {
         let today = AgentCounters { handled: 11, talk_ms: 1_000, ..AgentCounters::default() };
         let told = day.of(&agent("anna"), &[billing, sales], &today);
         let own = Numbers { handled: 11, average_ms: Some(91), breaks_ms: 0, csat: None };
-        assert_eq!(told.own, Some(own), "what is handled is told as it is now");
+        assert_eq!(told.own, Some(own), "the handled count reflects the current state");
         let team = Numbers { handled: 17, average_ms: Some(214), breaks_ms: 0, csat: Some(91) };
         assert_eq!((told.team, told.incomplete), (Some(team), true));
         assert_eq!(day.of(&agent("anna"), &[], &today).team, None);

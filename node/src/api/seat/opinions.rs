@@ -162,7 +162,7 @@ mod tests {
             }
             let recent = &all[on_disk.saturating_sub(1)..];
             assert_eq!(told(recent), [90, 70], "{on_disk} on the disk");
-            assert_eq!(told(recent), [90, 70], "a second look");
+            assert_eq!(told(recent), [90, 70], "a second query gives the full result");
         }
     }
 

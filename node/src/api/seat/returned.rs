@@ -181,10 +181,26 @@ mod tests {
         };
         let since = Some((2, "sales".to_owned()));
         assert_eq!(found(&[&left]), since);
-        assert_eq!(found(&[&left, &[offered("ihor"), passed_on()]]), since, "others have had it");
-        assert_eq!(found(&[&left, &[offered("anna")]]), None, "it has come to her again");
-        assert_eq!(found(&[&left[..3], &[adopted, passed_on()]]), None, "she was there by then");
-        assert_eq!(found(&[&[offered("ihor")], &left[1..]]), None, "it was his");
+        assert_eq!(
+            found(&[&left, &[offered("ihor"), passed_on()]]),
+            since,
+            "other agents have had the contact since"
+        );
+        assert_eq!(
+            found(&[&left, &[offered("anna")]]),
+            None,
+            "the contact was offered to the agent again"
+        );
+        assert_eq!(
+            found(&[&left[..3], &[adopted, passed_on()]]),
+            None,
+            "the agent was back by then"
+        );
+        assert_eq!(
+            found(&[&[offered("ihor")], &left[1..]]),
+            None,
+            "the contact belonged to another agent"
+        );
     }
 
     #[test]
@@ -200,7 +216,7 @@ mod tests {
                 (answered, plain(Plain::Connected)),
             ];
             let way = way.map(|(after, what)| Moment { after: Millis(after), what });
-            let given = find_reassignment(&agent("anna"), &way).expect("she stayed away");
+            let given = find_reassignment(&agent("anna"), &way).expect("the agent did not return");
             given.colleague.map(AgentId::to_string)
         };
         assert_eq!(colleague(600).as_deref(), Some("ihor"));

@@ -44,7 +44,7 @@ mod tests {
         assert_eq!(
             of_nobody,
             Err(argon2::password_hash::Error::PasswordInvalid),
-            "it is looked for"
+            "the dummy hash is actually verified"
         );
     }
 }

@@ -183,7 +183,7 @@ mod tests {
         let mut waits = Vec::new();
         for _ in 0..8 {
             let wait = tries.begin(&of("anna"), now).unwrap_err();
-            assert_eq!(tries.begin(&of("ihor"), now), Ok(()), "somebody else");
+            assert_eq!(tries.begin(&of("ihor"), now), Ok(()), "another user is not limited");
             tries.on_success(&of("ihor"));
             now += wait;
             assert_eq!(tries.begin(&of("anna"), now), Ok(()));
@@ -217,7 +217,11 @@ mod tests {
         }
         assert_eq!(wrong, ADDRESS_BURST_MAX);
         assert_eq!(tries.begin(&of("anna"), now), Err(ADDRESS_REFILL_INTERVAL));
-        assert_eq!(tries.begin(&from(other(1), "anna"), now), Ok(()), "from elsewhere");
+        assert_eq!(
+            tries.begin(&from(other(1), "anna"), now),
+            Ok(()),
+            "another address is not limited"
+        );
         assert_eq!(tries.begin(&of_nobody(), now + ADDRESS_REFILL_INTERVAL), Ok(()));
         assert!(tries.begin(&of_nobody(), now + ADDRESS_REFILL_INTERVAL).is_err());
     }
@@ -231,7 +235,11 @@ mod tests {
         for _ in 0..FREE {
             assert_eq!(tries.begin(&hers, now), Ok(()));
         }
-        assert_eq!(tries.begin(&hers, now), Err(BACKOFF_MIN), "nor does it let everybody guess");
+        assert_eq!(
+            tries.begin(&hers, now),
+            Err(BACKOFF_MIN),
+            "a known browser is still rate-limited"
+        );
         tries.on_success(&hers);
         assert_eq!(tries.begin(&hers, now), Ok(()));
         assert!(tries.begin(&of("anna"), now).is_err());

@@ -147,8 +147,9 @@ mod tests {
     }
 
     fn only_alarm(expiry: Expiry, remedy: Remedy) -> (String, bool) {
-        let (_, alarm) =
-            alarms_for_expiries(&[expiry], NOW, &[], |_| remedy).pop_first().expect("an alarm");
+        let (_, alarm) = alarms_for_expiries(&[expiry], NOW, &[], |_| remedy)
+            .pop_first()
+            .expect("a valid alarm ID");
         (alarm.text.as_str().to_owned(), alarm.critical)
     }
 

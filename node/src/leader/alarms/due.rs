@@ -102,13 +102,13 @@ pub(super) mod tests {
         assert_eq!(due(&none, &one, &[]), []);
         assert_eq!(due(&one, &none, &[]), []);
         let [DutyCommand::RaiseAlarm { critical: true, .. }] = due(&one, &one, &[])[..] else {
-            panic!("it is raised")
+            panic!("the alarm is raised")
         };
-        assert_eq!(due(&one, &one, &standing(&one)), [], "it is known");
+        assert_eq!(due(&one, &one, &standing(&one)), [], "the value is supported");
         assert_eq!(due(&one, &none, &standing(&one)), []);
         assert_eq!(due(&none, &one, &standing(&one)), []);
         let [DutyCommand::ClearAlarm { .. }] = due(&none, &none, &standing(&one))[..] else {
-            panic!("it is cleared")
+            panic!("the alarm is cleared")
         };
     }
 
@@ -140,8 +140,8 @@ pub(super) mod tests {
         };
         assert_eq!(text.as_str(), alarm::critical_over());
         (shelved[0].text, shelved[0].critical) = (text.clone(), false);
-        assert_eq!(due(&none, &none, &shelved), [], "it is told");
-        assert_eq!(due(&one, &one, &shelved).len(), 1, "it has come back");
+        assert_eq!(due(&none, &none, &shelved), [], "the event is delivered");
+        assert_eq!(due(&one, &one, &shelved).len(), 1, "the alarm has recurred");
     }
 
     #[test]

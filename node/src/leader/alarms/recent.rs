@@ -78,10 +78,10 @@ mod tests {
             recent.tell(LogTime(0).plus(Millis::minutes(minute)), &mut queues);
             (queues[0].recent.in_target, queues[0].recent.all)
         };
-        assert_eq!(told(0, 100, 200), (0, 0), "this leader has just begun");
+        assert_eq!(told(0, 100, 200), (0, 0), "this leader was just elected");
         assert_eq!(told(1, 104, 210), (4, 10));
         assert_eq!(told(5, 140, 250), (40, 50));
-        assert_eq!(told(6, 150, 260), (46, 50), "the first minute is over");
-        assert_eq!(told(7, 3, 4), (3, 4), "a new day");
+        assert_eq!(told(6, 150, 260), (46, 50), "the first minute has left the window");
+        assert_eq!(told(7, 3, 4), (3, 4), "counters reset on a new day");
     }
 }

@@ -402,14 +402,18 @@ mod tests {
             lost(facts);
             facts.connectors.clear();
         };
-        assert_eq!(wrong(lost_alone), ["site-lost:lviv"], "its connector is heard elsewhere");
+        assert_eq!(
+            wrong(lost_alone),
+            ["site-lost:lviv"],
+            "the site's connector is reachable elsewhere"
+        );
         assert_eq!(wrong(|facts| facts.island = Some(site("lviv"))), ["island:lviv"]);
     }
 
     #[test]
     fn node_alarm_requires_rest_of_site_reachable() {
         let silent = |facts: &mut Facts| facts.nodes[1].silent = NODE_UNREACHABLE_TIMEOUT;
-        assert_eq!(wrong(silent), [""; 0], "the whole site is");
+        assert_eq!(wrong(silent), [""; 0], "no node alarm when the whole site is unreachable");
         let with_another = |facts: &mut Facts| {
             silent(facts);
             let other = NodeFacts {
@@ -447,7 +451,7 @@ mod tests {
         assert_eq!(wrong(|facts| facts.nodes[2].site = site("kyiv")), ["no-spare-city:kyiv"]);
         let two_of_two = wrong(|facts| facts.nodes.truncate(2));
         assert_eq!(two_of_two, ["no-spare-city:kyiv", "no-spare-city:lviv"]);
-        assert_eq!(wrong(|facts| facts.nodes.truncate(1)), [""; 0], "there is one city");
+        assert_eq!(wrong(|facts| facts.nodes.truncate(1)), [""; 0], "there is only one site");
     }
 
     #[test]
@@ -455,7 +459,7 @@ mod tests {
         let behind =
             |all, in_target| wrong(|facts| facts.queues[0].now = ServiceCounts { in_target, all });
         assert_eq!(behind(20, 15), ["queue-behind:billing"]);
-        assert_eq!(behind(19, 0), [""; 0], "too few to tell");
+        assert_eq!(behind(19, 0), [""; 0], "the sample is too small");
         let lately = |is_told, all, in_target| {
             wrong(|facts| {
                 let queue = &mut facts.queues[0];
@@ -463,11 +467,19 @@ mod tests {
                 (queue.recent, queue.is_told) = (ServiceCounts { in_target, all }, is_told);
             })
         };
-        assert_eq!(lately(true, 30, 26), ["queue-behind:billing"], "it may go either way");
-        assert_eq!(lately(true, 30, 27), [""; 0], "it is mended");
-        assert_eq!(lately(false, 30, 26), [""; 0], "it stays so");
-        assert_eq!(lately(false, 30, 23), ["queue-behind:billing"], "it misses its target again");
-        assert_eq!(lately(true, 9, 9), ["queue-behind:billing"], "too few to tell");
+        assert_eq!(
+            lately(true, 30, 26),
+            ["queue-behind:billing"],
+            "a raised alarm stays raised within the hysteresis band"
+        );
+        assert_eq!(lately(true, 30, 27), [""; 0], "the service level has recovered");
+        assert_eq!(lately(false, 30, 26), [""; 0], "a cleared alarm stays cleared");
+        assert_eq!(
+            lately(false, 30, 23),
+            ["queue-behind:billing"],
+            "the queue misses its target again"
+        );
+        assert_eq!(lately(true, 9, 9), ["queue-behind:billing"], "the sample is too small");
         let waiting = |target, longest| {
             wrong(|facts| {
                 facts.queues[0].target.within = Millis::seconds(target);
@@ -475,7 +487,7 @@ mod tests {
             })
         };
         assert_eq!(waiting(20, 201), ["queue-waiting:billing"]);
-        assert_eq!(waiting(5, 119), [""; 0], "two minutes at least");
+        assert_eq!(waiting(5, 119), [""; 0], "the threshold is at least two minutes");
         assert_eq!(wrong(|facts| facts.queues[0].is_unserved = true), ["queue-unserved:billing"]);
         let calendar = CalendarId::new("office").unwrap();
         assert_eq!(wrong(|facts| facts.calendars.push(calendar)), ["calendar-ends:office"]);

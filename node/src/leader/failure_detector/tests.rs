@@ -136,7 +136,7 @@ impl Scene {
         let behind = self.behind.clone();
         let behind = |node| Some(behind.get(&node).copied().unwrap_or(0));
         while let Some(due) = self.detector.due(now, &self.centre, behind) {
-            assert!(found.len() < 10, "for ever: {found:?}");
+            assert!(found.len() < 10, "endless loop: {found:?}");
             if self.is_written {
                 let writer = format!("node-{}", self.leader.node_id);
                 self.must(&writer, due.finding.command());
@@ -293,7 +293,7 @@ fn draining_site_is_still_monitored() {
     assert_eq!(scene.pass(10_000), [suspect("lviv"), lost("lviv")]);
     scene.silent.clear();
     assert_eq!(scene.pass(10_000), [caught_up("lviv")]);
-    assert_eq!(scene.state("lviv"), "drained", "the drain outlives the loss");
+    assert_eq!(scene.state("lviv"), "drained", "the drain persists after the site loss");
 }
 
 #[test]

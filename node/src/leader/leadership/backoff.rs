@@ -121,7 +121,7 @@ mod tests {
         assert_eq!(first(&backoff, 0, false), MINUTE);
         assert!(
             !seen(&[(5, 3)]).allows(at(500), 1, 2, false),
-            "who does not lead hands nothing over"
+            "a non-leader transfers no leadership"
         );
     }
 
@@ -149,7 +149,7 @@ mod tests {
     fn draining_leader_respects_target_backoff() {
         let backoff = seen(&[(10, 2), (30, 1)]);
         assert_eq!(first(&backoff, 30, true), 30 + 2 * MINUTE);
-        assert!(backoff.allows(at(31), 1, 3, true), "but not for others");
+        assert!(backoff.allows(at(31), 1, 3, true), "the backoff does not apply to other targets");
     }
 
     #[test]
@@ -171,9 +171,15 @@ mod tests {
         let mut backoff = seen(&[]);
         backoff.tried(at(60), 2, false);
         assert_eq!(first(&backoff, 60, false), 60 + 2 * MINUTE);
-        assert!(!backoff.allows(at(61), 1, 3, false), "once a minute, to whomever");
+        assert!(
+            !backoff.allows(at(61), 1, 3, false),
+            "at most one transfer per minute, to any target"
+        );
         assert!(backoff.allows(at(60 + MINUTE), 1, 3, false));
-        assert!(backoff.allows(at(70), 1, 3, true), "who leaves tries the next one sooner");
+        assert!(
+            backoff.allows(at(70), 1, 3, true),
+            "a departing leader tries the next target sooner"
+        );
     }
 
     #[test]

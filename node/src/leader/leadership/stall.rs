@@ -156,7 +156,7 @@ mod tests {
         let slow = |now: Duration| log(1_000, now.as_secs() / 4);
         assert_eq!(stalls(slow), None);
         assert_eq!(stalls(|_| log(7, 7)), None);
-        assert_eq!(stalls(|_| None), None, "it follows another leader");
+        assert_eq!(stalls(|_| None), None, "the node follows another leader");
     }
 
     #[test]

@@ -347,18 +347,18 @@ mod tests {
         sight.members = BTreeSet::from([1, 2]);
         assert_eq!(next(&sight), Some(Step::Add(3, member(3, "dnipro"))));
         sight.members = BTreeSet::from([1, 2, 3]);
-        assert_eq!(next(&sight), None, "nobody has caught up");
+        assert_eq!(next(&sight), None, "no node has caught up");
     }
 
     #[test]
     fn caught_up_learners_are_promoted_keeping_voters_odd() {
         let mut sight = sight(&THREE, 1);
         sight.ready = BTreeSet::from([1, 2]);
-        assert_eq!(next(&sight), None, "two voters survive no more than one");
+        assert_eq!(next(&sight), None, "two voters tolerate no more failures than one");
         sight.ready.insert(3);
         assert_eq!(next(&sight), vote(&[1, 2, 3]));
         sight.is_calm = false;
-        assert_eq!(next(&sight), None, "nothing moves while a city is suspect");
+        assert_eq!(next(&sight), None, "no membership change while a site is suspect");
     }
 
     #[test]
@@ -380,7 +380,7 @@ mod tests {
         assert_eq!([None, Some(1), Some(3)].map(moved), [1, 3, 1].map(Some));
         wishes.get_mut(&1).unwrap().leaving = true;
         wishes.get_mut(&3).unwrap().moved_to = Some(members[&3].address.clone());
-        assert_eq!(next_address_change(&wishes, &members, None), None, "it is there");
+        assert_eq!(next_address_change(&wishes, &members, None), None, "the entry exists");
     }
 
     #[test]
@@ -405,27 +405,27 @@ mod tests {
         let mut sight = sight(&["kyiv", "kyiv", "lviv", "dnipro"], 3);
         assert_eq!(next(&sight), vote(&[1, 3, 4]));
         sight.own = 2;
-        assert_eq!(next(&sight), hand_over(&[1, 3]), "the leader is not to vote any more");
+        assert_eq!(next(&sight), hand_over(&[1, 3]), "the leader is to be demoted");
     }
 
     #[test]
     fn gone_voter_is_replaced_but_never_just_dropped() {
         let mut sight = sight(&["kyiv", "lviv", "dnipro", "dnipro"], 3);
         sight.ready.remove(&3);
-        assert_eq!(next(&sight), None, "it may come back");
+        assert_eq!(next(&sight), None, "the node may come back");
         sight.gone.insert(3);
         assert_eq!(next(&sight), vote(&[1, 2, 4]));
         sight.ready.remove(&4);
-        assert_eq!(next(&sight), None, "there is nobody to replace it");
+        assert_eq!(next(&sight), None, "no replacement node is available");
     }
 
     #[test]
     fn site_outage_gives_no_other_site_a_quorum() {
         let mut sight = sight(&["kyiv", "lviv", "dnipro", "kyiv"], 3);
         (sight.gone, sight.ready) = (BTreeSet::from([3]), BTreeSet::from([1, 2, 4]));
-        assert_eq!(next(&sight), None, "kyiv would have two of three");
+        assert_eq!(next(&sight), None, "Kyiv would have two of three voters");
         sight.wishes.get_mut(&3).unwrap().leaving = true;
-        assert_eq!(next(&sight), vote(&[1, 2, 4]), "somebody gave dnipro up");
+        assert_eq!(next(&sight), vote(&[1, 2, 4]), "Dnipro was declared lost");
     }
 
     #[test]
@@ -445,7 +445,7 @@ mod tests {
         assert_eq!(next(&sight), vote(&[1, 3, 4]));
         sight.voters = BTreeSet::from([1, 3, 4]);
         (sight.with_island, sight.gone) = (BTreeSet::from([2]), BTreeSet::from([2]));
-        assert_eq!(next(&sight), None, "its city is cut off, and serves its own callers there");
+        assert_eq!(next(&sight), None, "the node's site is partitioned and in island mode");
         sight.with_island.clear();
         assert_eq!(next(&sight), Some(Step::Drop(2)));
         sight.members.remove(&2);
@@ -499,15 +499,15 @@ mod tests {
         sight.with_key = BTreeSet::from([4]);
         assert_eq!(next(&sight), None);
         sight.gone = BTreeSet::from([4]);
-        assert_eq!(next(&sight), Some(Step::Drop(4)), "nobody gets it from there");
+        assert_eq!(next(&sight), Some(Step::Drop(4)), "the data cannot be fetched from that node");
         sight.gone = BTreeSet::new();
         sight.with_key.insert(2);
         sight.ready.remove(&2);
-        assert_eq!(next(&sight), None, "that voter does not say so now");
+        assert_eq!(next(&sight), None, "that voter no longer confirms it");
         sight.ready.insert(2);
         assert_eq!(next(&sight), Some(Step::Drop(4)));
         sight.with_key = BTreeSet::new();
-        assert_eq!(next(&sight), Some(Step::Drop(4)), "it is kept elsewhere");
+        assert_eq!(next(&sight), Some(Step::Drop(4)), "the data is stored elsewhere");
     }
 
     #[test]
@@ -519,15 +519,23 @@ mod tests {
         sight.lacking.insert(4, vec![500..=510]);
         assert_eq!(next(&sight), None);
         sight.gone = BTreeSet::from([4]);
-        assert_eq!(next(&sight), Some(Step::Drop(4)), "nobody gets them from there");
+        assert_eq!(
+            next(&sight),
+            Some(Step::Drop(4)),
+            "the records cannot be fetched from that node"
+        );
         sight.gone = BTreeSet::new();
         sight.lacking.insert(1, vec![1..=510]);
         sight.lacking.insert(2, vec![400..=900]);
-        assert_eq!(next(&sight), None, "nobody else has 400 to 499");
+        assert_eq!(next(&sight), None, "no other node has 400 to 499");
         sight.lacking.insert(2, vec![500..=900]);
-        assert_eq!(next(&sight), Some(Step::Drop(4)), "two of them have all that it has");
+        assert_eq!(
+            next(&sight),
+            Some(Step::Drop(4)),
+            "two other nodes have all of the node's records"
+        );
         sight.ready.remove(&2);
-        assert_eq!(next(&sight), None, "one of them is not there now");
+        assert_eq!(next(&sight), None, "one of the nodes is unreachable");
     }
 
     #[test]
@@ -543,7 +551,7 @@ mod tests {
         sight.wishes.get_mut(&1).unwrap().leaving = true;
         sight.wishes.get_mut(&2).unwrap().leaving = true;
         sight.wishes.get_mut(&3).unwrap().votes = false;
-        assert_eq!(next(&sight), vote(&[1, 4, 5, 6]), "its heirs vote first");
+        assert_eq!(next(&sight), vote(&[1, 4, 5, 6]), "the successors are promoted first");
         sight.voters = BTreeSet::from([1, 4, 5, 6]);
         assert_eq!(next(&sight), hand_over(&[4, 5, 6]));
         sight.own = 5;
@@ -554,7 +562,11 @@ mod tests {
     fn manual_demotion_can_shrink_voters() {
         let mut sight = sight(&THREE, 3);
         sight.wishes.get_mut(&3).unwrap().votes = false;
-        assert_eq!(next(&sight), vote(&[1]), "two cities alone: the majority stays at one of them");
+        assert_eq!(
+            next(&sight),
+            vote(&[1]),
+            "with only two sites, the quorum stays at one of them"
+        );
     }
 
     #[test]
@@ -574,7 +586,7 @@ mod tests {
         sight.wishes.get_mut(&3).unwrap().votes = false;
         sight.gone = BTreeSet::from([4, 5]);
         sight.ready = BTreeSet::from([1, 2, 3]);
-        assert_eq!(next(&sight), None, "two of those that are to vote are not there");
+        assert_eq!(next(&sight), None, "two of the planned voters are unreachable");
         (sight.gone, sight.ready) = (BTreeSet::new(), BTreeSet::from([1, 2, 3, 4, 5]));
         assert_eq!(next(&sight), vote(&[1, 4, 5]));
     }

@@ -110,7 +110,7 @@ fn returning_node_backfills_missing_events() {
     here.write(1_000).unwrap();
     here.restart(3_000);
     note(&here, 3_001..=4_000);
-    assert_eq!(here.after(1_000), Err(Gone), "it is not known what came next");
+    assert_eq!(here.after(1_000), Err(Gone), "the following events are unknown");
     assert_eq!(here.contiguous_after(), Some(3_000));
     let gaps = here.gaps(NOW);
     assert_eq!(gaps, [Gap { range: 1_001..=3_000, is_oldest: false }]);
@@ -125,7 +125,7 @@ fn returning_node_backfills_missing_events() {
     // The connection drops before the oldest events arrive.
     let later = blocks.split_off(1);
     here.fill(later).unwrap();
-    let [Gap { range, .. }] = &here.gaps(NOW)[..] else { panic!("one is left") };
+    let [Gap { range, .. }] = &here.gaps(NOW)[..] else { panic!("one gap remains") };
     assert_eq!(*range, blocks[0].head().from..=blocks[0].head().to);
     here.fill(blocks.clone()).unwrap();
     assert_eq!(here.contiguous_after(), Some(0));
@@ -149,9 +149,9 @@ fn peer_serves_events_below_its_own_gap() {
     while next.from > 2_001 {
         next = range(next.from - 1).unwrap();
     }
-    assert_eq!(range(2_000).unwrap().to, 1_000, "1,001 to 2,000 are missing there, too");
+    assert_eq!(range(2_000).unwrap().to, 1_000, "1,001 to 2,000 are missing on the peer too");
     assert!(there.last_block(1_001..=2_000, LogTime(0), 4_000).is_none());
-    assert!(there.last_block(0..=0, LogTime(0), 4_000).is_some(), "nothing happened in it");
+    assert!(there.last_block(0..=0, LogTime(0), 4_000).is_some(), "the range has no events");
 
     let below = there.last_block(900..=2_000, LogTime(0), 4_000).unwrap();
     here.fill(vec![below]).unwrap();
@@ -169,7 +169,11 @@ fn new_node_backfills_only_unexpired_events() {
     note(&store, 501..=510);
     store.write(510).unwrap();
     assert_eq!(store.gaps(NOW), before);
-    assert_eq!(store.gaps(LogTime(NOW.0 + 2 * KEEP.time.0)), [], "nobody keeps it any more");
+    assert_eq!(
+        store.gaps(LogTime(NOW.0 + 2 * KEEP.time.0)),
+        [],
+        "the range is past retention on every node"
+    );
 }
 
 #[test]
@@ -373,7 +377,7 @@ fn streamed_file_reads_like_any_other() {
     let disk = RealDisk::new(folder.path());
     let entries: Vec<_> = (10..2_010).map(|index| closed(index, index, "+380441234567")).collect();
     let written = EventFile::write_entries(&disk, 5..=2_020, &entries).unwrap();
-    let written = written.expect("the length of its head is foreseen");
+    let written = written.expect("the header length is as predicted");
     let file = EventFile::open(&disk, &written.name()).unwrap();
     assert_eq!((&file.blocks, file.bytes), (&written.blocks, written.bytes));
     assert!(file.blocks.len() > 3, "{} blocks", file.blocks.len());
@@ -425,11 +429,11 @@ fn erasure_removes_all_events_of_customer_contacts() {
     while store.forget(&whom).unwrap() {}
     let left: Vec<_> = (1..=50).filter(|index| index % 7 != 3).chain([52, 61]).collect();
     assert_eq!(read(&store, 0).unwrap(), left);
-    assert!(!store.forget(&whom).unwrap(), "once is enough");
+    assert!(!store.forget(&whom).unwrap(), "a repeated erasure changes nothing");
 
     // Events from a peer may still include the customer.
     let store = open(&folder, KEEP);
-    assert!(!store.forget(&whom).unwrap(), "nor again after a restart");
+    assert!(!store.forget(&whom).unwrap(), "the erasure is not repeated after a restart");
     store.restart(99);
     let theirs = blocks(61..=99, [&*closed(61, 5, ERASED)]);
     store.fill(theirs).unwrap();

@@ -105,7 +105,7 @@ fn plain_raft_log_drops_entries_on_corrupt_length() {
     put(&path, third - 4, &[1]);
     let log = RaftLog::<Plain>::open(config).unwrap();
     let left: Vec<_> = log.read(0, 100).map(Result::unwrap).collect();
-    assert_eq!(left, entries[..2], "eight synced entries are gone, and nobody was told");
+    assert_eq!(left, entries[..2], "eight synced entries are lost without an error");
 }
 
 #[tokio::test]
@@ -261,7 +261,7 @@ async fn log_with_corrupt_or_missing_chunk_is_rejected() {
         let (_folder, copy) = crashed(&disk);
         let path = &chunk_files(&copy)[at];
         fs::remove_file(path).unwrap();
-        assert_eq!(open(&copy).err().unwrap().code(), "E-LOG-DAMAGED", "file {at} gone");
+        assert_eq!(open(&copy).err().unwrap().code(), "E-LOG-DAMAGED", "file {at} missing");
         // The file is empty.
         fs::write(path, []).unwrap();
         assert_eq!(open(&copy).err().unwrap().code(), "E-LOG-DAMAGED", "file {at} empty");
@@ -279,7 +279,7 @@ async fn log_with_corrupt_or_missing_chunk_is_rejected() {
             assert_eq!(look(&copy).is_ok(), last, "file {at} of {length} bytes");
         }
         fs::write(path, &good[..good.len() - 1]).unwrap();
-        assert_eq!(open(&copy).err().unwrap().code(), "E-LOG-DAMAGED", "file {at} cut");
+        assert_eq!(open(&copy).err().unwrap().code(), "E-LOG-DAMAGED", "file {at} truncated");
         // A byte is corrupt.
         put(path, 0, &good);
         for position in 0..good.len() {

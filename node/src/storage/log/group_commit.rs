@@ -303,18 +303,20 @@ mod tests {
     /// Returns the number of syncs performed by the `raft-log` thread.
     fn syncs(log: &Log) -> u64 {
         let syncs = log.shared.read(|log| Ok(log.stat().flush_metrics.sync_batch_count));
-        syncs.expect("a log that works")
+        syncs.expect("the log is healthy")
     }
 
     /// Returns the number of requests completed by the `raft-log` thread.
     fn requests(log: &Log) -> u64 {
         let requests = log.shared.read(|log| Ok(log.stat().flush_metrics.write_request_count));
-        requests.expect("a log that works")
+        requests.expect("the log is healthy")
     }
 
     async fn append(log: &mut Log, index: u64) -> Synced {
         let (tell, told) = Types::<TokioRuntime>::oneshot();
-        log.append([entry(1, index, 10)], IOFlushed::signal(tell)).await.expect("a log that works");
+        log.append([entry(1, index, 10)], IOFlushed::signal(tell))
+            .await
+            .expect("the log is healthy");
         Box::pin(async move { told.await.expect("an answer") })
     }
 
@@ -329,7 +331,7 @@ mod tests {
         assert_eq!(log.shared.syncs().waiting.len(), 5);
         end(&log, &Ok(()));
         for synced in appended {
-            synced.await.expect("a disk that works");
+            synced.await.expect("the disk is healthy");
         }
         assert_eq!(syncs(&log) - before, 1);
     }
@@ -340,7 +342,7 @@ mod tests {
         let mut log = create(&disk);
         let before = requests(&log);
         for index in 0..3 {
-            append(&mut log, index).await.await.expect("a disk that works");
+            append(&mut log, index).await.await.expect("the disk is healthy");
         }
         assert_eq!(requests(&log) - before, 3);
     }
@@ -354,7 +356,7 @@ mod tests {
         log.shared.syncs().under_way -= 1;
         let second = append(&mut log, 1).await;
         for synced in [first, second] {
-            synced.await.expect("a disk that works");
+            synced.await.expect("the disk is healthy");
         }
         assert_eq!(requests(&log) - before, 1);
     }
@@ -366,8 +368,8 @@ mod tests {
             end(&log, &Ok(()));
             Ok(log.shared.syncs().waiting.len())
         });
-        assert_eq!(in_use.expect("a log that works"), 1);
-        synced.await.expect("a disk that works");
+        assert_eq!(in_use.expect("the log is healthy"), 1);
+        synced.await.expect("the disk is healthy");
     }
 
     #[tokio::test]
@@ -377,17 +379,17 @@ mod tests {
         log.shared.cached_from.store(u64::MAX, Ordering::Relaxed);
         let mut reader = log.clone();
         let entries = thread::scope(|scope| {
-            let other = log.shared.log.read().expect("a log that works");
+            let other = log.shared.log.read().expect("the log is healthy");
             let read = scope.spawn(|| block_on(reader.try_get_log_entries(..)));
             // New readers are blocked while a writer is waiting.
             while !read.is_finished() && log.shared.log.try_read().is_ok() {
                 thread::yield_now();
             }
             drop(other);
-            read.join().expect("no panic").expect("a log that works")
+            read.join().expect("no panic").expect("the log is healthy")
         });
         assert_eq!((entries.len(), log.shared.syncs().waiting.len()), (1, 0));
-        synced.await.expect("a disk that works");
+        synced.await.expect("the disk is healthy");
     }
 
     #[tokio::test]
@@ -395,7 +397,7 @@ mod tests {
         let (_folder, mut log, synced) = busy_with_append().await;
         end(&log, &Err(io::Error::other("the disk is gone")));
         assert_eq!(synced.await.expect_err("a failure").to_string(), "the disk is gone");
-        let refused = log.save_vote(&vote(2)).await.expect_err("a log that has failed");
+        let refused = log.save_vote(&vote(2)).await.expect_err("a failed log rejects writes");
         assert_eq!(refused.to_string(), "an earlier log write failed: the disk is gone");
     }
 
@@ -419,10 +421,10 @@ mod tests {
         log.shared.syncs().bytes_under_way += 1_000;
         let shared = log.shared.clone();
         let disk_works = async {
-            assert!(shared.syncs().waiting.is_empty(), "it was appended");
+            assert!(shared.syncs().waiting.is_empty(), "the entry was appended");
             shared.clone().ended(1_000, &Ok(()));
         };
         let (synced, ()) = join(append(&mut log, 0), disk_works).await;
-        synced.await.expect("a disk that works");
+        synced.await.expect("the disk is healthy");
     }
 }

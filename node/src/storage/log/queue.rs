@@ -240,7 +240,7 @@ mod tests {
     ) -> impl Future<Output = io::Result<()>> + use<> {
         let (tell, told) = Types::<TokioRuntime>::oneshot();
         let entries = (first..first + count).map(|index| entry(1, index, 50));
-        block_on(log.append(entries, IOFlushed::signal(tell))).expect("a log that works");
+        block_on(log.append(entries, IOFlushed::signal(tell))).expect("the log is healthy");
         async { told.await.expect("an answer") }
     }
 
@@ -248,24 +248,24 @@ mod tests {
     fn disk_read_does_not_block_raft() {
         let (_folder, disk) = new_disk();
         let mut log = create(&disk);
-        block_on(append(&mut log, 0, 2)).expect("a disk that works");
+        block_on(append(&mut log, 0, 2)).expect("the disk is healthy");
         let shared = log.shared.clone();
 
-        let in_use = shared.log.read().expect("a log that works");
+        let in_use = shared.log.read().expect("the log is healthy");
         let synced = append(&mut log, 2, 2);
-        block_on(log.save_committed(Some(id(1, 3)))).expect("a log that works");
-        block_on(log.purge(id(1, 0))).expect("a log that works");
+        block_on(log.save_committed(Some(id(1, 3)))).expect("the log is healthy");
+        block_on(log.purge(id(1, 0))).expect("the log is healthy");
         assert_eq!(shared.queue().changes.len(), 3);
         drop(in_use);
 
         // Later changes keep their order.
         let synced_next = append(&mut log, 4, 1);
-        block_on(log.save_vote(&vote(2))).expect("a disk that works");
+        block_on(log.save_vote(&vote(2))).expect("the disk is healthy");
         let expected: Vec<_> = (1..5).map(|index| entry(1, index, 50)).collect();
         assert_eq!(block_on(all(&mut log)), expected);
-        assert_eq!(block_on(log.read_committed()).expect("a log that works"), Some(id(1, 3)));
-        block_on(synced).expect("a disk that works");
-        block_on(synced_next).expect("a disk that works");
+        assert_eq!(block_on(log.read_committed()).expect("the log is healthy"), Some(id(1, 3)));
+        block_on(synced).expect("the disk is healthy");
+        block_on(synced_next).expect("the disk is healthy");
     }
 
     #[test]
@@ -277,15 +277,15 @@ mod tests {
         let look = || {
             let closed = shared.read(|log| Ok(log.stat().closed_chunks.len()));
             let room = shared.room_in_chunk.load(Ordering::Relaxed);
-            (closed.expect("a log that works"), room)
+            (closed.expect("the log is healthy"), room)
         };
         assert!(matches!(look(), (0, 9_000..)), "{:?}", look());
-        block_on(append(&mut log, 0, 10)).expect("a disk that works");
+        block_on(append(&mut log, 0, 10)).expect("the disk is healthy");
         assert!(matches!(look(), (0, 6_000..7_000)), "{:?}", look());
         // This exceeds the estimated space, so the actual space is measured.
-        block_on(append(&mut log, 10, 40)).expect("a disk that works");
+        block_on(append(&mut log, 10, 40)).expect("the disk is healthy");
         assert!(matches!(look(), (0, 3_000..6_000)), "{:?}", look());
-        block_on(append(&mut log, 50, 100)).expect("a disk that works");
+        block_on(append(&mut log, 50, 100)).expect("the disk is healthy");
         assert!(look().0 > 0, "{:?}", look());
         assert_eq!(block_on(all(&mut log)).len(), 150);
     }
@@ -295,15 +295,15 @@ mod tests {
         let (_folder, disk) = new_disk();
         let mut log = Log::open_or_create(&disk, settings(600)).expect("a new log");
         let shared = log.shared.clone();
-        let in_use = shared.log.read().expect("a log that works");
+        let in_use = shared.log.read().expect("the log is healthy");
         while shared.queued_bytes() < 600 {
-            block_on(log.save_committed(Some(id(1, 0)))).expect("a log that works");
+            block_on(log.save_committed(Some(id(1, 0)))).expect("the log is healthy");
         }
         let (tell, told) = Types::<TokioRuntime>::oneshot();
         let appended = log.append([entry(1, 0, 50)], IOFlushed::signal(tell));
         let (appended, ()) = block_on(join(appended, async { drop(in_use) }));
-        appended.expect("a log that works");
-        block_on(told).expect("an answer").expect("a disk that works");
+        appended.expect("the log is healthy");
+        block_on(told).expect("an answer").expect("the disk is healthy");
     }
 
     #[test]
@@ -311,7 +311,7 @@ mod tests {
         let (_folder, disk) = new_disk();
         let mut log = create(&disk);
         let shared = log.shared.clone();
-        let in_use = shared.log.read().expect("a log that works");
+        let in_use = shared.log.read().expect("the log is healthy");
         let synced = append(&mut log, 0, 1);
         shared.broken.note(&io::Error::other("the disk is gone"));
         drop(in_use);

@@ -212,7 +212,7 @@ async fn evicted_entries_are_read_from_disk() {
         append(&mut log, batch.to_vec()).await;
     }
     let cached_from = log.shared.cached_from.load(Ordering::Relaxed);
-    assert!(cached_from > 500, "from {cached_from} on in memory");
+    assert!(cached_from > 500, "entries are cached from {cached_from}");
     assert_eq!(all(&mut log).await, entries);
     assert_eq!(log.try_get_log_entries(3..=4).await.unwrap(), entries[3..5]);
     assert_eq!(log.try_get_log_entries(998..).await.unwrap(), entries[998..]);

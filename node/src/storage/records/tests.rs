@@ -423,8 +423,8 @@ fn contacts_are_found_by_their_customers() {
         let records = found(&store, By::Customer(customer.into()));
         records.iter().map(|logged| logged.index).collect::<Vec<_>>()
     };
-    assert_eq!(found("+380441234567"), [0, 2, 5, 6], "also by the number that they keyed in");
-    assert!(found("anonymous").is_empty(), "it is of many customers");
+    assert_eq!(found("+380441234567"), [0, 2, 5, 6], "also found by the number entered via DTMF");
+    assert!(found("anonymous").is_empty(), "the value is shared by many customers");
     assert_eq!(found("CRM 7\u{1f600}"), [3]);
     assert!(found("+38044").is_empty());
     // Each record appears once, in time order, even though page boundaries differ per name.
@@ -446,10 +446,13 @@ fn contacts_are_found_by_their_customers() {
         if newest_first {
             seen.reverse();
         }
-        assert_eq!(seen, [0, 2, 3, 4, 5, 6], "{limit} a page, {newest_first}");
+        assert_eq!(seen, [0, 2, 3, 4, 5, 6], "{limit} per page, {newest_first}");
     }
     let prefix = By::Customer(String::new()).prefix();
-    assert_eq!(prefix, b"\x112d06800538d394c2\0", "index files of later releases have the same");
+    assert_eq!(
+        prefix, b"\x112d06800538d394c2\0",
+        "the index prefix must stay stable across releases"
+    );
     let Record::Contact(anonymous) = &records[5].record else { panic!("a contact") };
     assert_eq!(anonymous.customer().as_deref(), Some("+380441234567"));
     // Erasure matches the same names. Older releases erased a name exactly as typed.

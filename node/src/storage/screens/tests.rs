@@ -32,7 +32,7 @@ fn recent_screen_is_found_across_restarts() {
     assert_eq!(at(&store, 65_000), Some(60_000));
     assert_eq!(at(&store, HOUR_MS + 1), Some(HOUR_MS));
     assert_eq!(at(&store, 2 * HOUR_MS + 35_000), Some(2 * HOUR_MS + 30_000));
-    assert_eq!(at(&store, DAY_MS), None, "nothing is known of then");
+    assert_eq!(at(&store, DAY_MS), None, "no data exists for that time");
 
     let store = open(&folder);
     assert_eq!(at(&store, HOUR_MS + 19_999), Some(HOUR_MS + 10_000));

@@ -111,7 +111,7 @@ fn peer_receives_identical_file() {
     let received = receiver.finish().unwrap();
     assert_eq!(received.meta, sent.meta);
     assert_eq!(raw(&received), raw(&sent));
-    assert!(peer.latest().unwrap().is_none(), "not before Raft has taken it");
+    assert!(peer.latest().unwrap().is_none(), "not visible until Raft has installed the snapshot");
     received.keep().unwrap();
     assert_eq!(files(&folder), [name(&sent.meta)]);
     assert_eq!(raw(&received), raw(&sent));

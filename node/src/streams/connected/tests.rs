@@ -287,7 +287,7 @@ fn desktop_sees_wrap_up_end_after_transfer() {
     scene.now.set(scene.now.get() + wrap_up.0);
     scene.must("node-1", ClusterCommand::Tick);
     scene.pump();
-    assert_eq!(told(&anna), ["c-2 gone"], "by itself");
+    assert_eq!(told(&anna), ["c-2 gone"], "wrap-up ends automatically");
 }
 
 #[test]
@@ -311,7 +311,7 @@ fn offer_includes_desktop_details() {
     assert_eq!(item.channel(), stored::Channel::Voice);
     assert_eq!(item.arrived_ms, scene.now.get());
     let timeout = QueueConfig::new(QueueId::new("sales").unwrap(), label("x")).offer_timeout;
-    assert_eq!(item.ends_in_ms, Some(timeout.0), "the whole time is left");
+    assert_eq!(item.ends_in_ms, Some(timeout.0), "the full timeout remains");
 }
 
 #[test]
@@ -378,7 +378,7 @@ fn reoffered_contact_is_removed_before_being_added() {
     told(&anna);
     let token = scene.token("c-1");
     scene.must("anna", WorkCommand::Decline { contact: contact("c-1"), token });
-    assert_ne!(scene.token("c-1"), token, "nobody else is there");
+    assert_ne!(scene.token("c-1"), token, "no other agent is available");
     scene.pump();
     assert_eq!(told(&anna), ["c-1 gone", "c-1 Offered"]);
 }
@@ -404,7 +404,7 @@ async fn second_stream_takes_over_session() {
     assert_eq!(told(&anna), ["opened", "TakenOver"]);
     assert_eq!(told(&anew), ["opened"]);
     drop(first);
-    assert_eq!(scene.reap(0).await, [""; 0], "the second goes on");
+    assert_eq!(scene.reap(0).await, [""; 0], "the second stream continues");
 }
 
 #[test]
@@ -470,7 +470,7 @@ async fn slow_desktop_is_disconnected_without_affecting_others() {
         scene.must("anna", AgentCommand::NotReady { agent: agent("anna"), epoch, reason });
         scene.pump();
     }
-    assert_eq!(told(&anna), ["ResourceExhausted"], "what waited is thrown away");
+    assert_eq!(told(&anna), ["ResourceExhausted"], "queued messages are discarded");
     assert_eq!(told(&petro), ["opened"]);
     drop(place);
     assert_eq!(scene.reap(0).await, ["anna"]);
@@ -519,7 +519,7 @@ fn state_replacement_resyncs_sessions_and_detaches_ingresses() {
     scene.log_in("petro", ELSEWHERE);
     scene.state.forget_events();
     scene.pump();
-    assert_eq!(told(&anna), ["opened c-1"], "old news are dropped");
+    assert_eq!(told(&anna), ["opened c-1"], "stale updates are dropped");
     assert_eq!(told(&petro), ["opened", "TakenOver"]);
     assert_eq!(heard(&edge), ["compacted"]);
     // New events are delivered again.

@@ -55,7 +55,7 @@ impl Board {
 
     async fn try_next(&mut self) -> Result<api::FollowResponse, Status> {
         let answer = tokio::time::timeout(PATIENCE, self.answers.message()).await.unwrap();
-        answer.map(|answer| answer.expect("it goes on"))
+        answer.map(|answer| answer.expect("the operation continues"))
     }
 
     async fn next(&mut self) -> api::FollowResponse {
@@ -136,7 +136,7 @@ async fn dashboard_sends_initial_state_then_updates() {
     assert_eq!(
         (first.agents.len(), first.contacts.len(), first.total),
         (0, 0, 0),
-        "none asked for"
+        "no rows were requested"
     );
     assert_eq!(first.freshness.as_ref().unwrap().node, 2);
     assert_eq!(waiting_in(&first, "loans"), 0);
@@ -233,7 +233,7 @@ async fn agents_are_paged_filtered_and_sorted() {
     assert_eq!(
         since.iter().position(|id| id == "iryna"),
         Some(0),
-        "she does nothing since the start"
+        "the agent has been inactive since the start"
     );
 
     // Pagination, including a page past the end.
@@ -320,7 +320,7 @@ async fn contacts_are_listed_by_position_with_wait_reasons() {
         let request = api::ExplainContactRequest { contact: id.to_owned(), linearizable: true };
         let reads = centre.reads(1, "vera");
         let told = patiently(async || reads.clone().explain_contact(request.clone()).await).await;
-        assert!(!told.excluded.is_empty(), "{id} waits");
+        assert!(!told.excluded.is_empty(), "{id} is waiting");
         told.excluded
     };
     let mut board = Board::open(&centre, 3, Some(Rows::Contacts(waiting("billing")))).await;
@@ -407,7 +407,7 @@ async fn dashboard_updates_are_rate_limited() {
     let (calls, (answers, seconds), (asked, asked_seconds), (few, few_seconds)) =
         futures::join!(calls, told(quiet, false), told(busy, true), told(patient, false));
     assert!(calls > 0 && answers > 0);
-    assert!(f64::from(answers) <= 4.0 * seconds + 2.0, "{answers} answers in {seconds} s");
+    assert!(f64::from(answers) <= 4.0 * seconds + 2.0, "{answers} responses in {seconds} s");
     assert!(f64::from(asked) <= 10.0 * asked_seconds + 2.0, "{asked} in {asked_seconds} s");
     assert!(f64::from(few) <= few_seconds + 2.0, "{few} in {few_seconds} s");
 }

@@ -32,7 +32,7 @@ async fn unary_calls_cover_contact_lifecycle() {
     let Reply::Enqueued { seq: again, .. } = centre.enqueue("c1", "billing").await else {
         panic!()
     };
-    assert_eq!(again, seq, "a repeat gets the first answer");
+    assert_eq!(again, seq, "a retry gets the original response");
     let (contact, token) = ("c1".to_owned(), centre.token("c1").await);
 
     // An agent must name a session, whereas a gateway manages sessions itself.
@@ -164,7 +164,11 @@ async fn reenqueueing_closed_contact_returns_original_reply_flagged_over() {
     let enqueued = async || centre.contacts(3, "edge").enqueue(new.clone()).await;
     let first = (told(promised).await, told(enqueued).await);
     assert!(!first.0.1 && !first.1.1, "{first:?}");
-    assert_eq!((told(promised).await, told(enqueued).await), first, "a repeat before the end");
+    assert_eq!(
+        (told(promised).await, told(enqueued).await),
+        first,
+        "a retry before the end gets the original response"
+    );
 
     let withdraw = contact_command::WithdrawCallback { contact: "p1".to_owned() };
     committed(async || centre.contacts(2, "edge").withdraw_callback(withdraw.clone()).await).await;

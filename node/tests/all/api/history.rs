@@ -34,7 +34,11 @@ async fn every_node_serves_past_screens_and_events() {
         let screen = answered("a screen is kept", async || {
             let at_ms = u64::MAX;
             let told = history.clone().get_screen(api::GetScreenRequest { at_ms }).await;
-            assert_eq!(told.unwrap().into_inner().screen, None, "nothing is known of the future");
+            assert_eq!(
+                told.unwrap().into_inner().screen,
+                None,
+                "the window does not extend into the future"
+            );
             let at_ms = centre.cluster.node(number).now().0;
             let told = history.clone().get_screen(api::GetScreenRequest { at_ms }).await;
             // Skip screens stored before the contact was enqueued.
@@ -46,7 +50,7 @@ async fn every_node_serves_past_screens_and_events() {
         assert_eq!((freshness.node, &*freshness.cluster), (number, "Test"));
         let cluster = screen.cluster.unwrap();
         assert_eq!((cluster.sites.len(), cluster.nodes.len(), screen.queues.len()), (3, 3, 2));
-        assert!(cluster.sites.iter().all(|site| site.busy.is_some()), "what agents did is kept");
+        assert!(cluster.sites.iter().all(|site| site.busy.is_some()), "agent activity is retained");
         let loans = screen.queues.iter().find(|queue| queue.config.as_ref().unwrap().id == "loans");
         assert_eq!(loans.unwrap().waiting, 1);
 

@@ -101,7 +101,7 @@ async fn impact_reports_remaining_work_and_quorum() {
     assert_eq!(
         (billing.load_now_per_mille, billing.load_then_per_mille),
         (Some(2_000), None),
-        "nobody is left"
+        "no contact remains"
     );
     assert_eq!((quorum.voters, quorum.needed, quorum.kept), (3, 2, true));
     assert_eq!((quorum.leader, freshness.leader), (Some(leads), Some(leads)));
@@ -127,7 +127,7 @@ async fn impact_reports_remaining_work_and_quorum() {
     .await;
     assert!(!quorum.kept, "{quorum:?}");
     let gone = centre.impact(leads, CITIES[gone as usize - 1]).await.1.quorum.unwrap();
-    assert!(gone.kept, "the one that is gone already is no loss: {gone:?}");
+    assert!(gone.kept, "a node that is already down is no further loss: {gone:?}");
 
     let request = api::GetSiteImpactRequest { linearizable: false, site: "odesa".into() };
     let refused = centre.reads(leads, "vera").get_site_impact(request).await.unwrap_err();

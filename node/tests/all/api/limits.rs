@@ -39,14 +39,17 @@ async fn limit_to(centre: &Centre, who: &str, scope: Scope) {
 /// Asserts that a response has data about `loans` and none about `billing`.
 fn is_of_loans(answer: &impl Debug) {
     let text = format!("{answer:?}");
-    assert!(text.contains("loans") || text.contains("iryna"), "nothing is told: {text}");
+    assert!(
+        text.contains("loans") || text.contains("iryna"),
+        "nothing in scope is reported: {text}"
+    );
     has_no_billing(answer);
 }
 
 fn has_no_billing(answer: &impl Debug) {
     let text = format!("{answer:?}");
     for other in ["billing", "anna", "bohdan"] {
-        assert!(!text.contains(other), "{other} is told: {text}");
+        assert!(!text.contains(other), "{other} is disclosed: {text}");
     }
 }
 
@@ -130,7 +133,8 @@ async fn wallboard_reads_statistics_but_no_customer_data() {
     reads().get_cluster(api::GetClusterRequest::default()).await.unwrap();
     let agents = reads().list_agents(api::ListAgentsRequest::default()).await.unwrap();
     let talks = |agent: &&api::AgentStatus| agent.doing == "talking";
-    let iryna = agents.into_inner().agents.iter().find(talks).cloned().expect("she talks");
+    let iryna =
+        agents.into_inner().agents.iter().find(talks).cloned().expect("the agent is in a call");
     assert!(iryna.work.is_empty() && iryna.metrics.is_none() && iryna.phone.is_none(), "{iryna:?}");
     denied(reads().list_contacts(api::ListContactsRequest::default())).await;
     denied(reads().list_records(api::ListRecordsRequest::default())).await;

@@ -271,7 +271,12 @@ async fn node_down_for_week_backfills_and_applies_retention() {
         told.push(all.await);
     }
     assert_eq!(told[0], told[1]);
-    assert_eq!(told[0].acts.len(), 8, "six days, the rules, and the erasure: {:?}", told[0].acts);
+    assert_eq!(
+        told[0].acts.len(),
+        8,
+        "six days, the feature level and the erasure: {:?}",
+        told[0].acts
+    );
     let abandoned = |row: &api::ReportRow| row.contacts.as_ref().map_or(0, |sums| sums.abandoned);
     assert_eq!(told[0].report.iter().map(abandoned).sum::<u32>(), 15, "counters outlive contacts");
     // The node stored this record before the retention rules were set.

@@ -87,7 +87,7 @@ async fn preview_of_queue_closure_changes_nothing() {
 
     let listed = api::ListContactsRequest { linearizable: true, ..Default::default() };
     let listed = patiently(async || centre.reads(1, "vera").list_contacts(listed.clone()).await);
-    assert_eq!(listed.await.total, 3, "all still wait");
+    assert_eq!(listed.await.total, 3, "all contacts are still waiting");
     let audit = api::ListAuditRequest { linearizable: true, ..Default::default() };
     let audit = patiently(async || centre.reads(1, "vera").list_audit(audit.clone()).await).await;
     assert!(!format!("{audit:?}").contains("CloseQueue"), "{audit:?}");
@@ -100,7 +100,7 @@ async fn preview_of_queue_closure_changes_nothing() {
     assert_eq!(refusal(&told), Some("reason-missing"));
     let explained = api::PreviewRequest { reason: Some("training".to_owned()), ..listen };
     let told = centre.previewed_all("sasha", explained).await;
-    assert_eq!(refusal(&told), Some("wrong-state"), "nobody has answered the call");
+    assert_eq!(refusal(&told), Some("wrong-state"), "the call has not been answered");
 
     let lost = acd::command::SiteCommand::Lost { site: site("kyiv") };
     assert!(invalid(centre.preview("sasha", ask([lost.into()]))).await.contains("only the leader"));

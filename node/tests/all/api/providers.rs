@@ -26,7 +26,7 @@ async fn refusal(desk: &SignInClient<Net>, wanted: Wanted) -> Status {
     let (say, said) = unbounded();
     let says = |message| {
         say.unbounded_send(api::WithProviderRequest { message: Some(message) })
-            .expect("it listens");
+            .expect("a listen address");
     };
     says(wanted);
     let mut heard = match desk.clone().with_provider(said).await {
@@ -40,7 +40,7 @@ async fn refusal(desk: &SignInClient<Net>, wanted: Wanted) -> Status {
                 assert_eq!((&*to.host, to.port), ("id.example", 443));
                 says(Wanted::Closed("no way out".to_owned()));
             }
-            Ok(_) => panic!("nobody asked the provider"),
+            Ok(_) => panic!("the IdP was not queried"),
         }
     }
 }

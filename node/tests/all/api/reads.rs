@@ -66,7 +66,11 @@ async fn lists_support_filters_pagination_and_totals() {
         contacts(api::ListContactsRequest { queue, site, stage, text, ..Default::default() }).await
     };
     assert_eq!(of(Some("loans"), None, None, "").await.total, 3);
-    assert_eq!(of(None, Some("kyiv"), None, "").await.total, 10, "their media is where edge is");
+    assert_eq!(
+        of(None, Some("kyiv"), None, "").await.total,
+        10,
+        "the contacts' media is at the ingress's site"
+    );
     assert_eq!(of(None, Some("lviv"), None, "").await.total, 0);
     assert_eq!(contact_ids(&of(None, None, Some("connected"), "").await), ["call-1"]);
     assert_eq!(contact_ids(&of(None, None, Some("offered"), "").await), ["call-2"]);
@@ -159,7 +163,11 @@ async fn contact_is_explained_while_live_and_recorded_when_closed() {
     let third = centre.contact("third").await;
     let live = third.live.unwrap();
     assert_eq!((live.ahead, &*live.ingress, &*live.site), (Some(1), "edge", "kyiv"));
-    assert_eq!(centre.contact("first").await.live.unwrap().ahead, None, "it does not wait");
+    assert_eq!(
+        centre.contact("first").await.live.unwrap().ahead,
+        None,
+        "the contact is not waiting"
+    );
     let token = centre.token("first").await;
     let (contact, offer) = (ContactId::new("first").unwrap(), OfferToken(token));
     centre.submit(1, "bohdan", WorkCommand::Decline { contact, token: offer }).await;
@@ -237,7 +245,7 @@ async fn wait_times_advance_when_idle_and_freeze_without_leader() {
     };
     let (early, late) = (after(1_000).await, after(4_000).await);
     let moved = (late.0.abs_diff(early.0), late.1.abs_diff(early.1));
-    assert!(moved.0 < 1_000 && moved.1 < 1_000, "nobody knows who still waits: {moved:?}");
+    assert!(moved.0 < 1_000 && moved.1 < 1_000, "the waiting contacts are unknown: {moved:?}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -287,10 +295,10 @@ async fn cluster_status_lists_nodes_and_sites() {
         assert_eq!(node.address, centre.cluster.setup(number).config.address);
         assert_eq!((node.voter, node.leads), (true, number == leads));
         let heard = (node.heard_ms.is_some(), node.round_trip_us.is_some());
-        assert_eq!(heard, (true, number != follows), "of itself there is no round trip");
+        assert_eq!(heard, (true, number != follows), "a node has no round-trip time to itself");
     }
     let works = |line: &api::LineStatus| line.round_trip_us.is_some() && line.from != line.to;
-    assert!(cluster.lines.iter().all(works), "from each city to each other: {:?}", cluster.lines);
+    assert!(cluster.lines.iter().all(works), "every link between sites is up: {:?}", cluster.lines);
     assert_eq!(ids(&cluster.sites, |site| &site.id), ["dnipro", "kyiv", "lviv"]);
     let kyiv = &cluster.sites[1];
     assert_eq!((&*kyiv.nodes, kyiv.engaged, kyiv.waiting), (&[1][..], 1, 1));
@@ -351,7 +359,7 @@ async fn configuration_streams_completely_in_dependency_order() {
             format!("principal {} {}", principal.id, roles.join(" "))
         }
         Object::Settings(_) => format!("settings {revision}"),
-        Object::Whole(_) => panic!("nobody asked for it"),
+        Object::Whole(_) => panic!("the object was not requested"),
     };
     let names: Vec<_> = objects.iter().skip(1).map(name).collect();
     assert_eq!(
@@ -452,7 +460,7 @@ async fn reports_match_on_all_nodes_from_memory_or_disk() {
         ..api::ListRecordsRequest::default()
     };
     let behind = patiently(async || reads.clone().list_records(behind.clone()).await).await;
-    assert_eq!(behind.contacts.len(), CALLS as usize, "the contacts behind that number");
+    assert_eq!(behind.contacts.len(), CALLS as usize, "the drill-down lists the counted contacts");
     let of = |agent: &str| api::ListAgentStatesRequest {
         linearizable: true,
         agent: agent.into(),
@@ -524,7 +532,11 @@ async fn abandoned_caller_stays_on_callback_list_until_answered() {
     }
     for node in 1..=3 {
         let last = ["c-2", "c-3", "c-5"];
-        assert_eq!(to_call_back(node).await, last, "node {node}: the last time of each");
+        assert_eq!(
+            to_call_back(node).await,
+            last,
+            "node {node}: the latest time for each customer"
+        );
     }
     // Two customers call again, this time without an id, and are then answered.
     let again = [("anna", "c-6", "+380441111111"), ("bohdan", "c-7", "0443333333")];
@@ -592,7 +604,7 @@ async fn restarted_node_withholds_records_until_erasures_are_known() {
     let all = erase("Anonymous").await.unwrap().into_inner().answer;
     assert!(
         matches!(all, Some(api::answer::Answer::Refused(_))),
-        "that is many customers: {all:?}"
+        "the value matches many customers: {all:?}"
     );
     // With trailing whitespace, as if pasted.
     committed(async || erase(&format!("{caller} ")).await).await;
@@ -609,7 +621,7 @@ async fn restarted_node_withholds_records_until_erasures_are_known() {
     let refused = centre.watches(3, "vera").watch(events).await.unwrap_err();
     assert_eq!(refused.code(), tonic::Code::Unavailable, "{refused}");
     let queues = reads.clone().list_queues(api::ListQueuesRequest::default()).await.unwrap();
-    assert_eq!(queues.into_inner().queues.len(), 2, "the present state can be looked at");
+    assert_eq!(queues.into_inner().queues.len(), 2, "the current state is readable");
 
     centre.cluster.start(1).await;
     let told = patiently(async || reads.clone().list_records(past.clone()).await).await;

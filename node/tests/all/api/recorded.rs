@@ -263,7 +263,7 @@ async fn read_without_quorum_is_audited_once_quorum_returns() {
     patiently(async || reads.clone().get_contact(get.clone()).await).await;
     let acts = acts_of(&centre, "vera", 2).await;
     assert_eq!(acts.len(), 2);
-    assert_ne!(acts[0].command, acts[1].command, "they were at other times");
+    assert_ne!(acts[0].command, acts[1].command, "the actions have different times");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -83,7 +83,7 @@ async fn workspace_shows_customer_day_colleagues_and_only_own_contacts() {
         (agent, noted, past.outcome()),
         (Some("anna"), Some("solved"), stored::Outcome::Handled)
     );
-    assert_eq!(past.notes, "wants an invoice", "written after the end");
+    assert_eq!(past.notes, "wants an invoice", "notes written after the end are kept");
     for (mut seat, token) in [(bohdan.clone(), token), (anna.clone(), token + 1)] {
         assert_eq!(seat.get_card(ask(token)).await.unwrap_err().code(), Code::NotFound);
     }
@@ -93,7 +93,7 @@ async fn workspace_shows_customer_day_colleagues_and_only_own_contacts() {
         let refused = anna.clone().get_returned(ask.clone()).await.unwrap_err();
         (refused.code() != Code::Unavailable).then_some(refused)
     });
-    assert_eq!(refused.await.code(), Code::NotFound, "she has finished it");
+    assert_eq!(refused.await.code(), Code::NotFound, "the agent has finished the contact");
 
     let day = patiently(async || anna.clone().get_day(api::GetDayRequest {}).await).await;
     assert_eq!((day.own.unwrap().handled, day.team, day.incomplete), (1, None, false));
@@ -117,7 +117,7 @@ async fn workspace_shows_customer_day_colleagues_and_only_own_contacts() {
     let (agents, queues, sites) = (ids(&["anna", "vera"]), ids(&["loans"]), ids(&["odesa"]));
     let ask_names = api::GetNamesRequest { agents, queues, sites };
     let names = patiently(async || anna.clone().get_names(ask_names.clone()).await).await;
-    assert_eq!(names.agents, ["Анна", "vera"], "vera is no agent");
+    assert_eq!(names.agents, ["Анна", "vera"], "vera is not an agent");
     assert_eq!((names.queues, names.sites), (ids(&["loans"]), ids(&["odesa"])));
 
     // Shortly after losing its peers, a node cannot report a contact's outcome.

@@ -41,7 +41,7 @@ async fn next(watch: &mut Streaming<api::WatchResponse>) -> (api::Token, News) {
 }
 
 async fn started(watch: &mut Streaming<api::WatchResponse>) -> api::Token {
-    let (token, News::Started(_)) = next(watch).await else { panic!("it does not stand") };
+    let (token, News::Started(_)) = next(watch).await else { panic!("the watch did not start") };
     token
 }
 
@@ -61,7 +61,9 @@ async fn told_up_to(
 ) -> Vec<(api::Token, Vec<Event>)> {
     let mut told = Vec::new();
     loop {
-        let (token, News::Entry(entry)) = next(watch).await else { panic!("it is over") };
+        let (token, News::Entry(entry)) = next(watch).await else {
+            panic!("the elevation has ended")
+        };
         assert!(!entry.events.is_empty() && !entry.more && entry.stamp_ms > 0);
         told.push((token, entry.events));
         if token.index >= index {
@@ -150,7 +152,7 @@ async fn watch_resumes_exactly_after_list_on_every_node() {
     assert_eq!(ended(&mut watch(&centre, 1, Some(other_life), &[]).await).await, Why::Compacted);
     // A client that has missed events can resume from the oldest retained cursor.
     let mut late = watch(&centre, 1, Some(other_life), &[]).await;
-    let (first, News::Ended(_)) = next(&mut late).await else { panic!("it stands") };
+    let (first, News::Ended(_)) = next(&mut late).await else { panic!("the command is accepted") };
     assert!(first.epoch == from.epoch && first.index < from.index, "{first:?}");
     assert_eq!(started(&mut watch(&centre, 1, Some(first), &[]).await).await, first);
     let ahead = api::Token { index: upto.index + 1_000_000, ..upto };
@@ -247,11 +249,11 @@ async fn slow_watcher_uses_bounded_memory_and_ends_as_compacted() {
                 }
             }
             News::Ended(over) => break over.why(),
-            News::Started(_) => panic!("it stood already"),
+            News::Started(_) => panic!("the watch had already started"),
         }
     };
     assert_eq!(why, Why::Compacted);
-    assert!(bytes < 1 << 20, "{bytes} bytes were kept");
+    assert!(bytes < 1 << 20, "{bytes} bytes were buffered");
     // The old token is no longer valid; a list gives a new one.
     assert_eq!(ended(&mut watch(&centre, 2, Some(last), &[]).await).await, Why::Compacted);
     let again = token(&centre, 2).await;
@@ -309,7 +311,8 @@ async fn restarted_and_lagging_nodes_serve_events_from_disk() {
         number += 50;
     }
     centre.cluster.reply(1, ADMIN, put_skill("the-last")).await;
-    let all = configured(&centre, 1, from, "the-last").await.expect("it was there all the time");
+    let all =
+        configured(&centre, 1, from, "the-last").await.expect("the event was available throughout");
     let names: BTreeSet<_> =
         all.iter().map(|(_, id)| id).filter(|id| id.starts_with('x')).collect();
     assert_eq!(names.len() as u64, number);
@@ -369,7 +372,7 @@ async fn large_entry_is_split_across_messages() {
             assert!(token.index > from.index);
             break;
         }
-        assert_eq!(token, from, "it is resumed with the whole entry");
+        assert_eq!(token, from, "the watch resumes with the whole entry");
     }
     assert_eq!(closed, 256);
     assert!(messages > 2, "{messages}");

@@ -122,7 +122,7 @@ impl Joiner {
         let pending = self.begin(token);
         let error = self.ask(token, &pending).await.unwrap_err();
         pending.undo().unwrap();
-        assert!(!self.folder.exists(), "something was left behind");
+        assert!(!self.folder.exists(), "the directory was not cleaned up");
         error
     }
 

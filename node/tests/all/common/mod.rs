@@ -76,7 +76,7 @@ pub async fn answered<T>(what: &str, mut ask: impl AsyncFnMut() -> Option<T>) ->
             tokio::time::sleep(LOOK_EVERY).await;
         }
     };
-    tokio::time::timeout(PATIENCE, asking).await.unwrap_or_else(|_| panic!("never: {what}"))
+    tokio::time::timeout(PATIENCE, asking).await.unwrap_or_else(|_| panic!("timed out: {what}"))
 }
 
 /// Waits until a condition is true.

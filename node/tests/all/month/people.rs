@@ -115,7 +115,7 @@ impl People {
                 }
                 let epoch = Some(*self.sessions.get(&agent)?);
                 let (contact, queue) = (self.new_contact(), self.dice.one_of(&self.queues).clone());
-                let number = PhoneNumber::new(&self.number()).expect("a proper number");
+                let number = PhoneNumber::new(&self.number()).expect("a valid number");
                 let attributes = Attributes::default();
                 AgentCommand::Call { agent, epoch, contact, queue, number, attributes }.into()
             }
@@ -158,7 +158,7 @@ impl People {
         let (a, b) = (self.dice.roll(), self.dice.roll());
         let (first, third, last) = (a >> 32, a & 0xfff, b & 0xffff_ffff_ffff);
         let id = format!("{first:08x}-{:04x}-4{third:03x}-9c1d-{last:012x}", b >> 48);
-        ContactId::new(&id).expect("a proper id")
+        ContactId::new(&id).expect("a valid ID")
     }
 
     /// Picks a caller's number. A third of the calls come from a small set of frequent callers.

@@ -78,7 +78,7 @@ pub async fn play(data: &Path, plan: &Plan) -> Played {
     let from = LogTime((now.0 / day + 1) * day);
     // Staff for an average hour, which is too few for the midday peak.
     let agents = plan.contacts * HANDLING_MS / (plan.days * OPEN_FOR.0) + 3;
-    let cities = CITIES.map(|city| SiteId::new(city).expect("a proper id")).to_vec();
+    let cities = CITIES.map(|city| SiteId::new(city).expect("a valid ID")).to_vec();
     let mut player = Player {
         replica,
         people: People::new(Dice(plan.seed), cities, (0..QUEUES).map(queue_id).collect()),
@@ -102,11 +102,11 @@ pub async fn play(data: &Path, plan: &Plan) -> Played {
 }
 
 fn agent_id(n: u64) -> AgentId {
-    AgentId::new(&format!("agent{n}")).expect("a proper id")
+    AgentId::new(&format!("agent{n}")).expect("a valid ID")
 }
 
 fn queue_id(n: usize) -> QueueId {
-    QueueId::new(&format!("queue{n}")).expect("a proper id")
+    QueueId::new(&format!("queue{n}")).expect("a valid ID")
 }
 
 impl Player {
@@ -140,7 +140,7 @@ impl Player {
             let home = cities[node.0 as usize - 1].clone();
             let assigned = |queue: usize| Assignment {
                 queue: queue_id(queue),
-                grade: Grade::new(1 + ((n + queue) % 3) as u32).expect("a proper grade"),
+                grade: Grade::new(1 + ((n + queue) % 3) as u32).expect("a valid grade"),
             };
             // Each agent serves all queues but one.
             let served = (0..QUEUES).filter(|queue| *queue != n % QUEUES);

@@ -95,7 +95,7 @@ impl Replica {
             apply(&mut machine, entry).await;
         }
         seen.take();
-        let last = state.view().applied().expect("a cluster that was founded");
+        let last = state.view().applied().expect("the cluster is bootstrapped");
         Self { machine, state, seen, records, log, last }
     }
 
@@ -124,16 +124,16 @@ impl Replica {
     pub async fn save(&mut self) {
         let builder =
             RaftStateMachine::<Types<TokioRuntime>>::get_snapshot_builder(&mut self.machine);
-        builder.await.build_snapshot().await.expect("room on the disk");
+        builder.await.build_snapshot().await.expect("the disk has free space");
         let records = self.records.clone();
-        let tend = move || while records.tend().expect("room on the disk") {};
+        let tend = move || while records.tend().expect("the disk has free space") {};
         tokio::task::spawn_blocking(tend).await.expect("an index");
     }
 
     /// Saves a snapshot and purges the log, so that the node can start from this state.
     pub async fn close(mut self) {
         self.save().await;
-        self.log.purge(self.last).await.expect("room on the disk");
+        self.log.purge(self.last).await.expect("the disk has free space");
         let Self { machine, records, log, .. } = self;
         drop((machine, log));
         // The record writer task exits shortly after the replica is dropped.
@@ -146,5 +146,5 @@ impl Replica {
 async fn apply(machine: &mut Machine, entry: Entry) {
     let entries = stream::iter([Ok((entry, None))]);
     let applied = RaftStateMachine::<Types<TokioRuntime>>::apply(machine, entries).await;
-    applied.expect("a replica that goes on");
+    applied.expect("the replica keeps applying entries");
 }

@@ -225,7 +225,7 @@ impl Open {
             part.count_handled(at, rows);
             return self.behind;
         }
-        assert_eq!(outcome, Outcome::Abandoned, "nothing else is played");
+        assert_eq!(outcome, Outcome::Abandoned, "no other outcome is simulated");
         let waited = at.since(self.entered).0;
         let (queue, site) = (self.queue.as_str(), self.site.as_str());
         for (subject, id) in [(ReportSubject::Queues, queue), (ReportSubject::Sites, site)] {

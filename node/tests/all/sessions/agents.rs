@@ -186,7 +186,7 @@ async fn logout_during_conversation_is_rejected() {
     let answer = anna.ask(Ask::UsePhone(UsePhone { phone: None, alone: true })).await;
     assert!(
         matches!(&answer, Answer::Refused { code, .. } if code == "invalid-config"),
-        "she has none: {answer:?}"
+        "the agent has none configured: {answer:?}"
     );
     anna.must(Ask::NotReady(NotReady { reason: "lunch".into() })).await;
     let pending = anna.find("pending", |message| match &message.event {
@@ -332,7 +332,7 @@ async fn stalled_desktop_is_disconnected() {
     let mut toggles = 0;
     while !is_unreachable(&cluster, 2, "anna") {
         toggles += 1;
-        assert!(toggles < 2_000, "the desktop is never cut off");
+        assert!(toggles < 2_000, "the desktop was never disconnected");
         let reason = label(&format!("{toggles:0>200}"));
         let not_ready = AgentCommand::NotReady { agent: agent.clone(), epoch, reason };
         let not_ready = submission("anna", not_ready);

@@ -112,7 +112,7 @@ async fn agent_hands_outbound_call_to_colleague() {
         let told = reads.list_records(ask).await.unwrap().into_inner();
         let notes = told.contacts.into_iter().map(|one| one.record.unwrap().notes.unwrap());
         assert_eq!(notes.collect::<Vec<_>>(), written);
-        let [live] = &told.live[..] else { panic!("her call goes on: {:?}", told.live) };
+        let [live] = &told.live[..] else { panic!("the agent's call continues: {:?}", told.live) };
         assert_eq!(live.id, "out-1");
         assert!(!live.way.is_empty() && !live.attributes.is_empty(), "{live:?}");
     }
@@ -167,7 +167,11 @@ async fn listener_can_play_recording_of_closed_contact() {
         let played = edge.happened("c-1", told).await;
         assert_eq!((&*played.recording, &*played.principal), (&*reference, "lina"));
         let phone = played.phone.unwrap();
-        assert_eq!((&*phone.name, &*phone.site), ("202", "kyiv"), "where the recording is");
+        assert_eq!(
+            (&*phone.name, &*phone.site),
+            ("202", "kyiv"),
+            "the phone identifies the recording's site"
+        );
     }
     drop(edge);
     let gone = || read(&cluster, 1, |centre| centre.streams_of(&principal(EDGE)).is_empty());
@@ -228,11 +232,11 @@ async fn erased_customer_is_hidden_on_all_nodes() {
             reads(node, ADMIN).get_contact(ask).await.unwrap().into_inner().records
         };
         let records = known("c-1").await;
-        assert_eq!(records, [], "only that there was one is known, for some minutes");
+        assert_eq!(records, [], "only the contact's existence is retained, for a few minutes");
         let records = known("c-3").await;
         let [callback] = &records[..] else { panic!("{records:?}") };
         assert_eq!(callback.outcome(), stored::Outcome::Withdrawn);
-        assert!(callback.attributes.is_empty(), "nobody knows whom to call: {callback:?}");
+        assert!(callback.attributes.is_empty(), "the callback has no number: {callback:?}");
     }
     // The connector learns which recording to delete, but not whose it was.
     let ask = api::ListErasuresRequest { linearizable: true, after: None };

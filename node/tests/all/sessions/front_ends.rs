@@ -104,11 +104,11 @@ async fn enqueueing_closed_contact_reports_it_on_every_stream() {
     let who = cluster.identity(EDGE);
     let mut edge = attach(cluster.channel(2, &who), EDGE, &[]).await;
     edge.attached().await;
-    assert!(!again(&mut edge).await && !again(&mut edge).await, "it waits");
+    assert!(!again(&mut edge).await && !again(&mut edge).await, "the contact is waiting");
     let contact = "c-1".to_owned();
     edge.must(OfContact::HangUp(stored::contact_command::HangUp { contact })).await;
     edge.happened("c-1", |event| matches!(event, Happened::Closed(_)).then_some(())).await;
-    assert!(again(&mut edge).await, "nobody gets it");
+    assert!(again(&mut edge).await, "a closed contact is not offered");
 
     // The command stream reports the same.
     let enqueue = stored::ContactCommand { command: Some(enqueue("c-1")) };

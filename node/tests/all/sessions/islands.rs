@@ -53,7 +53,7 @@ async fn told(cluster: &Cluster, node: u64) -> api::GetIslandResponse {
 }
 
 fn epoch_of(status: &api::IslandStatus) -> u64 {
-    status.island.as_ref().expect("an island").epoch
+    status.island.as_ref().expect("the state is in island mode").epoch
 }
 
 /// Returns the island status, or `None` if the request came too early.
@@ -365,10 +365,10 @@ async fn partitioned_site_serves_callers_and_merges() {
 
     cut_off(&cluster).await;
     let elsewhere = islands(&cluster, 2, EDGE).get_island(api::GetIslandRequest {}).await;
-    let elsewhere = elsewhere.expect_err("the front end cannot hear the others, either");
+    let elsewhere = elsewhere.expect_err("the ingress cannot reach the other nodes either");
     assert_eq!(elsewhere.code(), Code::Unavailable, "{elsewhere}");
     let island = begun(&cluster, 1).await;
-    assert_eq!(begun(&cluster, 1).await, island, "there is one already");
+    assert_eq!(begun(&cluster, 1).await, island, "the island already exists");
     let (mut edge, verdicts) = edge_comes(&cluster, on(island), &[("c-1", Some(first))]).await;
     assert_eq!(verdicts, [Verdict::WithAgent(OfferToken(first))]);
     let (mut anna, items) = anna_comes(&cluster, on(island)).await;
@@ -381,8 +381,8 @@ async fn partitioned_site_serves_callers_and_merges() {
     let mut seat = SeatClient::with_origin(channel, on(island));
     let card = api::GetCardRequest { contact: "c-2".to_owned(), token: second };
     let card = seat.get_card(card).await.unwrap().into_inner();
-    assert_eq!(card.past.len(), 2, "one from before, and one of the island: {card:?}");
-    let status = told(&cluster, 1).await.island.expect("an island");
+    assert_eq!(card.past.len(), 2, "one earlier contact and one from the island: {card:?}");
+    let status = told(&cluster, 1).await.island.expect("the state is in island mode");
     assert_eq!((status.state(), status.contacts, status.agents), (State::Serves, 1, 1));
 
     let (drill, why) = (DrillId(1), label("enough seen"));
@@ -403,7 +403,7 @@ async fn partitioned_site_serves_callers_and_merges() {
         let found = reads.list_records(ask).await.unwrap().into_inner().contacts;
         let found: Vec<_> = found.into_iter().map(|one| one.record.unwrap()).collect();
         let ids: Vec<_> = found.iter().map(|record| record.contact.as_str()).collect();
-        assert_eq!(ids, expected, "each is in the list of the time in which it was over");
+        assert_eq!(ids, expected, "each contact is listed in the period in which it ended");
         for record in &found[1..] {
             let said = (record.disposition.as_deref(), record.notes.as_deref());
             assert_eq!(said, (Some("solved"), Some(&*format!("about {}", record.contact))));
@@ -429,7 +429,7 @@ async fn consecutive_islands_survive_restart_without_loss() {
     cluster.stop(1).await;
     fs::create_dir(folder.join("new")).unwrap();
     cluster.start(1).await;
-    let status = told(&cluster, 1).await.island.expect("it goes on");
+    let status = told(&cluster, 1).await.island.expect("the operation continues");
     assert_eq!((epoch_of(&status), status.state(), status.contacts), (first, State::Serves, 1));
     assert!(!folder.join("new").exists());
     let (_edge, verdicts) = edge_comes(&cluster, on(first), &[("c-1", None)]).await;
@@ -443,7 +443,10 @@ async fn consecutive_islands_survive_restart_without_loss() {
         if is_new {
             cluster.stop(1).await;
             cluster.start(1).await;
-            assert_eq!(told(&cluster, 1).await.island.expect("it is kept").state(), State::Ended);
+            assert_eq!(
+                told(&cluster, 1).await.island.expect("the value is retained").state(),
+                State::Ended
+            );
         }
         let why = refusal(&cluster, 1).await;
         assert!(why.starts_with("olena has ended the last island"), "{why}");
@@ -454,7 +457,7 @@ async fn consecutive_islands_survive_restart_without_loss() {
     let second = epoch_of(&second);
     assert_ne!(second, first);
     let (mut edge, verdicts) = edge_comes(&cluster, on(second), &[("c-1", None)]).await;
-    assert_eq!(verdicts, [Verdict::Waiting], "it goes on where the first one ended");
+    assert_eq!(verdicts, [Verdict::Waiting], "the second island resumes where the first ended");
     edge.call("c-2").await;
 
     cluster.start(2).await;
@@ -525,7 +528,11 @@ async fn island_ends_automatically_after_its_ingress_moves_on() {
     cluster.start(1).await;
     let is_whole = |centre: &acd::Centre| centre.given_back_by(first).is_some_and(|it| it.whole);
     until("it has ended", || read(&cluster, 1, is_whole)).await;
-    assert_eq!(read(&cluster, 1, |centre| centre.counts().0), CALLS as usize, "each is there once");
+    assert_eq!(
+        read(&cluster, 1, |centre| centre.counts().0),
+        CALLS as usize,
+        "each contact appears once"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -550,7 +557,10 @@ async fn connectors_keep_calls_if_partition_recurs_between_merges() {
 
     // The nodes can now reach each other, and each connector needs an island that has its call.
     cluster.start(1).await;
-    assert_eq!(told(&cluster, 1).await.island.expect("it is kept").state(), State::Ended);
+    assert_eq!(
+        told(&cluster, 1).await.island.expect("the value is retained").state(),
+        State::Ended
+    );
     let fourth = begun_for(&cluster, 2, OTHER).await;
     let (_other, verdicts) = comes_to(&cluster, (OTHER, 2), on(fourth), &[("c-2", None)]).await;
     assert_eq!(verdicts, [Verdict::Waiting]);
@@ -568,5 +578,5 @@ async fn connectors_keep_calls_if_partition_recurs_between_merges() {
         let (_, verdicts) = comes_to(&cluster, (front_end, 1), origin(), &[(contact, None)]).await;
         assert_eq!(verdicts, [Verdict::Waiting], "{contact}");
     }
-    assert_eq!(read(&cluster, 1, |centre| centre.counts().0), 2, "each is there once");
+    assert_eq!(read(&cluster, 1, |centre| centre.counts().0), 2, "each contact appears once");
 }

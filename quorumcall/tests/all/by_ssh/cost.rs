@@ -46,7 +46,7 @@ impl Work {
         bench.args(["--agents", &AGENTS.to_string(), "--waiting", &WAITING.to_string()]);
         bench.arg("--identity").arg(&world.identity);
         bench.stdin(Stdio::null()).stdout(Stdio::null()).stderr(log);
-        let work = Self(bench.spawn().expect("it starts"));
+        let work = Self(bench.spawn().expect("the process starts"));
         world.until("all agents are there", |status| {
             let sites = status["sites"].as_array().into_iter().flatten();
             sites.filter_map(|site| site["agents"].as_u64()).sum::<u64>() == AGENTS
@@ -68,7 +68,7 @@ struct Used {
 impl Used {
     fn by(console: &Pane, sshd: &Sshd) -> Self {
         let path = format!("/proc/{}/io", console.process());
-        let io = fs::read_to_string(path).expect("it runs");
+        let io = fs::read_to_string(path).expect("the process is running");
         let bytes = |name: &str| {
             let line = io.lines().find_map(|line| line.strip_prefix(name));
             line.expect("a line").trim().parse::<u64>().expect("a number")

@@ -49,7 +49,7 @@ pub fn sessions_say_what_is_true_and_go_on(world: &mut World, sshd: &Sshd) {
         let is_true = |site: &Value| site["silent"] == (site["id"] != "kyiv");
         assert!(status["sites"].as_array().is_some_and(|all| all.iter().all(is_true)), "{status}");
         let refused = sshd.ssh(key, &close);
-        assert_eq!(refused.status.code(), Some(3), "{key} only looks: {}", text(&refused.stderr));
+        assert_eq!(refused.status.code(), Some(3), "{key} is read-only: {}", text(&refused.stderr));
     }
     sshd.certify("other", "authority", ("petro", "petro"), "+1h");
     let refused = sshd.ssh("other", &status);

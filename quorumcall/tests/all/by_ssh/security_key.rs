@@ -188,7 +188,7 @@ pub unsafe extern "C" fn sk_sign(
         message.as_ptr(),
         message.len(),
     );
-    assert_eq!(done, 1, "libcrypto has not signed");
+    assert_eq!(done, 1, "libcrypto failed to sign");
 
     let signature = &signature[..length];
     let (r, s) = match algorithm {

@@ -48,7 +48,10 @@ fn session_fails_over_to_other_nodes() {
     let operator = Operator::at(world.identity.clone());
     let trail = operator.until(&["audit", "list", "--linearizable"], |_| true);
     assert!(did(&trail, "operator", "queue close", "billing"), "{trail}");
-    assert!(trail.to_string().contains("ssh from 127.0.0.1 by 127."), "its machine: {trail}");
+    assert!(
+        trail.to_string().contains("ssh from 127.0.0.1 by 127."),
+        "the audit log names the host: {trail}"
+    );
     let is_out = |all: &Value| all["identities"][0]["sessions"] == json!([]);
     operator.until(&["identity", "list"], is_out);
     world.signal("kyiv", Signal::CONT);

@@ -44,7 +44,7 @@ impl Drop for Sshd {
 }
 
 pub fn run(program: &str, args: &[&str]) -> String {
-    ok(Command::new(program).args(args).stdin(Stdio::null()).output().expect("it starts"))
+    ok(Command::new(program).args(args).stdin(Stdio::null()).output().expect("the process starts"))
 }
 
 /// Returns why the test cannot run here, if it cannot.
@@ -102,14 +102,18 @@ impl Sshd {
         const LENIENT: [&str; 2] = ["-o", "PerSourcePenalties=no"];
         let mut asked = Command::new("/usr/sbin/sshd");
         let asked = asked.args(["-t", "-f", &file("config")]).args(LENIENT).output();
-        let lenient = if asked.expect("it runs").status.success() { &LENIENT[..] } else { &[] };
+        let lenient = if asked.expect("the process is running").status.success() {
+            &LENIENT[..]
+        } else {
+            &[]
+        };
         let process = Command::new("/usr/sbin/sshd")
             .args(["-D", "-e", "-f", &file("config")])
             .args(lenient)
             .stdin(Stdio::null())
             .stderr(log)
             .spawn()
-            .expect("it starts");
+            .expect("the process starts");
         until_listens(&address.to_string());
         Self { process, port, safe, folder, socket }
     }
@@ -161,7 +165,7 @@ impl Sshd {
     pub fn ssh_with(&self, key: &str, options: &[&str], words: &[&str]) -> Output {
         let mut ssh = Command::new("ssh");
         let ssh = ssh.args(self.arguments(key, options, words)).stdin(Stdio::null());
-        ssh.output().expect("it starts")
+        ssh.output().expect("the process starts")
     }
 
     /// Opens the console in a new terminal.
@@ -189,7 +193,11 @@ impl Sshd {
     pub fn until_only(&self, people: usize) {
         let begun = Instant::now();
         while self.sessions() > people {
-            assert!(begun.elapsed() < PATIENCE, "a session outlives its line: {}", self.log());
+            assert!(
+                begun.elapsed() < PATIENCE,
+                "a session outlived its connection: {}",
+                self.log()
+            );
             std::thread::sleep(Duration::from_millis(100));
         }
     }

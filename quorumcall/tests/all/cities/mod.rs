@@ -42,7 +42,7 @@ impl Operator {
     }
 
     pub fn run(&self, args: &[&str]) -> Output {
-        self.command(args).output().expect("the program starts")
+        self.command(args).output().expect("the binary starts")
     }
 
     /// Runs a command with a long timeout, asserts that it succeeds, and returns its stdout.
@@ -129,8 +129,8 @@ fn wait_until_serving(cluster: &LocalCluster) {
         let runtime = tokio::runtime::Runtime::new().expect("threads");
         runtime.block_on(async {
             let client = Client::new(&identity, &endpoints, PATIENCE).expect("a way");
-            serving(&client, true).await.expect("nodes that serve");
+            serving(&client, true).await.expect("the nodes are serving");
         });
     });
-    waiting.join().expect("nodes that serve");
+    waiting.join().expect("the nodes are serving");
 }

@@ -62,7 +62,7 @@ fn carry_out(cluster: &LocalCluster, who: &str, commands: Vec<Command>) {
         let client = Client::new(&identity, &[endpoint], Duration::from_secs(60)).expect("a way");
         for command in commands {
             let encoded = encode_submission(&Submission::new(principal(who), command));
-            client.submit(encoded.into()).await.expect("it is carried out");
+            client.submit(encoded.into()).await.expect("the command is applied");
         }
     });
 }
@@ -91,7 +91,7 @@ fn open_the_centre(cluster: &LocalCluster, operator: &Operator) {
 /// Returns a command that enqueues an e-mail in the queue `post`.
 fn mail(number: usize) -> Command {
     let enqueue = Enqueue {
-        contact: ContactId::new(&format!("mail-{number}")).expect("an id"),
+        contact: ContactId::new(&format!("mail-{number}")).expect("a valid ID"),
         queue: QueueId::new("post").expect("a slug"),
         channel: Channel::Email,
         priority: Priority::default(),
@@ -121,7 +121,7 @@ fn console_supports_night_shift_workflow() {
     let mut by_variable = operator.command(&["find", "10:42"]);
     by_variable.env("TZ", "Asia/Tokyo");
     for mut find in [by_option, by_variable] {
-        let found = find.output().expect("the program starts");
+        let found = find.output().expect("the binary starts");
         assert!(text(&found.stdout).contains("time zone: Asia/Tokyo"), "{found:?}");
     }
     let identity = cluster.operator_path();
@@ -292,7 +292,7 @@ fn a_viewer_changes_nothing(cluster: &LocalCluster, operator: &Operator) {
         args.extend(["--yes", "--reason", "because"]);
         let refused =
             std::process::Command::new(env!("CARGO_BIN_EXE_quorumcall")).args(args).output();
-        let refused = refused.expect("it starts");
+        let refused = refused.expect("the process starts");
         assert_eq!(refused.status.code(), Some(5), "{line}: {}", text(&refused.stderr));
     }
     assert_eq!(revisions(operator), before);

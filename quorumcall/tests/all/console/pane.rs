@@ -74,7 +74,7 @@ impl Pane {
         command.env("LANG", "C.UTF-8");
         command.env_remove("LC_ALL");
         command.env_remove("NO_COLOR");
-        let child = pair.slave.spawn_command(command).expect("it starts");
+        let child = pair.slave.spawn_command(command).expect("the process starts");
         let mut out = pair.master.try_clone_reader().expect("a reader");
         let parser = vt100::Parser::new(ROWS, COLUMNS, 0);
         let screen = Arc::new((Mutex::new(Screen { parser, drawn: 0 }), Condvar::new()));
@@ -84,7 +84,7 @@ impl Pane {
             let mut bytes = [0; 65_536];
             // The loop ends when the program exits.
             while let Ok(count @ 1..) = out.read(&mut bytes) {
-                let mut screen = screen.lock().expect("nobody panicked");
+                let mut screen = screen.lock().expect("no thread panicked");
                 screen.parser.process(&bytes[..count]);
                 screen.drawn += 1;
                 is_drawn.notify_all();
@@ -95,7 +95,7 @@ impl Pane {
     }
 
     fn screen(&self) -> MutexGuard<'_, Screen> {
-        self.screen.0.lock().expect("nobody panicked")
+        self.screen.0.lock().expect("no thread panicked")
     }
 
     pub fn text(&self) -> String {
@@ -104,7 +104,7 @@ impl Pane {
 
     /// Returns the ID of the child process.
     pub fn process(&self) -> u32 {
-        self.child.process_id().expect("it runs")
+        self.child.process_id().expect("the process is running")
     }
 
     /// Resizes the terminal.
@@ -121,9 +121,9 @@ impl Pane {
 
     /// Sends `signal` to the foreground process group.
     pub fn signal_foreground(&self, signal: Signal) {
-        let group = self.master.process_group_leader().expect("a program is there");
+        let group = self.master.process_group_leader().expect("a foreground process exists");
         let group = Pid::from_raw(group).expect("a process");
-        kill_process_group(group, signal).expect("it runs");
+        kill_process_group(group, signal).expect("the process is running");
     }
 
     /// Types `keys` with a short pause after each; `\r` is Enter.
@@ -136,8 +136,8 @@ impl Pane {
 
     /// Sends `keys` in a single write.
     pub fn send(&mut self, keys: &str) {
-        self.keys.write_all(keys.as_bytes()).expect("it reads");
-        self.keys.flush().expect("it reads");
+        self.keys.write_all(keys.as_bytes()).expect("the peer is reading");
+        self.keys.flush().expect("the peer is reading");
     }
 
     /// Waits until the screen contains every string in `all`.
@@ -157,7 +157,7 @@ impl Pane {
                 return text;
             }
             let left = PATIENCE.saturating_sub(begun.elapsed());
-            assert!(!left.is_zero(), "never {what} on:\n{text}");
+            assert!(!left.is_zero(), "timed out waiting for {what} on:\n{text}");
             let is_same = |screen: &mut Screen| screen.drawn == drawn;
             drop(self.screen.1.wait_timeout_while(self.screen(), left, is_same));
             thread::sleep(DRAWN_WITHIN);
@@ -179,23 +179,23 @@ impl Pane {
 
     /// Simulates closing the terminal: signals the program and waits for it to exit.
     pub fn hang_up(mut self) {
-        self.child.clone_killer().kill().expect("it runs");
-        self.child.wait().expect("it ended");
+        self.child.clone_killer().kill().expect("the process is running");
+        self.child.wait().expect("the run ended");
     }
 
     /// Waits for the program to exit and returns whether it succeeded.
     pub fn ended(mut self) -> bool {
-        self.child.wait().expect("it ended").success()
+        self.child.wait().expect("the run ended").success()
     }
 
     /// Quits the console and returns whether it exited successfully.
     pub fn quit(mut self) -> bool {
         self.press("q");
-        let ended = self.child.wait().expect("it ended");
+        let ended = self.child.wait().expect("the run ended");
         // The final output may not have been read yet.
         let begun = Instant::now();
         while self.is_taken() || self.screen().parser.screen().hide_cursor() {
-            assert!(begun.elapsed() < PATIENCE, "the terminal is not given back");
+            assert!(begun.elapsed() < PATIENCE, "the terminal was not restored");
             thread::sleep(Duration::from_millis(10));
         }
         ended.success()

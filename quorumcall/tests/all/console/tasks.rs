@@ -50,7 +50,7 @@ fn five_routine_tasks_take_few_keystrokes() {
     let file = file.to_str().expect("UTF-8");
     operator.must(&["apply", "-f", file, "--yes", "--reason", "calls"]);
     let (id, post) =
-        (ContactId::new("call-7").expect("an id"), QueueId::new("post").expect("a slug"));
+        (ContactId::new("call-7").expect("a valid ID"), QueueId::new("post").expect("a slug"));
     let call = Enqueue {
         site: Some(SiteId::new("kyiv").expect("a slug")),
         attributes: Attributes::default().behind("from", "+380441230138").expect("room"),

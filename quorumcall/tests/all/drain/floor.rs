@@ -114,7 +114,7 @@ pub async fn carry_out(client: &Client, who: &str, commands: Vec<Command>) -> Ve
     });
     let encoded: Vec<_> = encoded.collect();
     let count = encoded.len();
-    stream.send(encoded).await.expect("it is sent");
+    stream.send(encoded).await.expect("the send succeeds");
     let mut replies = BTreeMap::new();
     while replies.len() < count {
         for (tag, answer) in stream.next().await.expect("answers") {
@@ -123,7 +123,7 @@ pub async fn carry_out(client: &Client, who: &str, commands: Vec<Command>) -> Ve
                     let reply = reply_from_stored(done.reply.unwrap_or_default());
                     replies.insert(tag, reply.expect("a reply"));
                 }
-                other => panic!("it was not carried out: {other:?}"),
+                other => panic!("the command was not committed: {other:?}"),
             }
         }
     }
@@ -182,13 +182,13 @@ pub async fn front_end(
                 channel: stored::Channel::Voice.into(),
                 ..stored::Enqueue::default()
             };
-            ingress.ask(Ask::Enqueue(enqueue)).expect("it has time for this");
+            ingress.ask(Ask::Enqueue(enqueue)).expect("the ingress has capacity for the request");
             alive.insert(contact);
         }
         let news = tokio::select! {
             news = ingress.next() => news,
             changed = open.changed() => {
-                changed.expect("whoever opened it is there");
+                changed.expect("the sender is alive");
                 continue;
             }
         };
@@ -201,7 +201,7 @@ pub async fn front_end(
                 Some(Happens::Accepted(accepted)) => {
                     let (contact, token) = (event.contact, accepted.token);
                     let bridged = Ask::Bridged(Bridged { contact, token });
-                    ingress.ask(bridged).expect("it has time for this");
+                    ingress.ask(bridged).expect("the ingress has capacity for the request");
                 }
                 Some(Happens::Closed(_)) => {
                     ingress.forget(&event.contact);
@@ -239,13 +239,13 @@ pub async fn desk(
         });
         tokio::select! {
             entry = seen.next() => {
-                let entry = entry.expect("the node it watches lives");
+                let entry = entry.expect("the watched node is up");
                 let events: Vec<_> = entry
                     .events
                     .into_iter()
                     .map(|event| event_from_stored(event).expect("an event"))
                     .collect();
-                ledger.lock().expect("nobody panicked").note(entry.index, &events);
+                ledger.lock().expect("no thread panicked").note(entry.index, &events);
                 for event in events {
                     let Event::Contact { contact, what } = event else { continue };
                     let contact = contact.as_str().to_owned();
@@ -271,7 +271,7 @@ pub async fn desk(
                     calls.push(Box::pin(completes(client.clone(), complete)));
                 }
             }
-            changed = open.changed() => changed.expect("whoever opened it is there"),
+            changed = open.changed() => changed.expect("the sender is alive"),
         }
     }
 }

@@ -104,7 +104,7 @@ impl Ledger {
 
     /// Returns the current site state.
     pub fn state(&self) -> SiteState {
-        self.states.last().expect("it began in one").1
+        self.states.last().expect("an initial state exists").1
     }
 
     /// Returns the index at which the site first entered `state` after leaving service.

@@ -57,7 +57,7 @@ fn quorumcall(identity: &Path, args: &[&str]) -> Command {
 async fn json(identity: PathBuf, args: &'static [&'static str]) -> Value {
     let output =
         tokio::task::spawn_blocking(move || quorumcall(&identity, &patiently(args)).output());
-    let output = output.await.expect("no panic").expect("it starts");
+    let output = output.await.expect("no panic").expect("the process starts");
     let said = String::from_utf8_lossy(&output.stderr);
     assert_eq!(output.status.code(), Some(0), "{args:?}: {said}");
     serde_json::from_slice(&output.stdout).expect("JSON")
@@ -77,7 +77,7 @@ fn client(cluster: &LocalCluster, who: &str) -> Client {
 async fn until(what: &str, mut is_so: impl AsyncFnMut() -> bool) {
     let begun = Instant::now();
     while !is_so().await {
-        assert!(begun.elapsed() < PATIENCE, "never: {what}");
+        assert!(begun.elapsed() < PATIENCE, "timed out: {what}");
         sleep(LOOK_EVERY).await;
     }
 }
@@ -86,7 +86,7 @@ async fn until(what: &str, mut is_so: impl AsyncFnMut() -> bool) {
 async fn impact(client: &Client) -> api::GetSiteImpactResponse {
     let (_, channel) = client.nodes().nth(1).expect("three nodes");
     let request = api::GetSiteImpactRequest { linearizable: false, site: CITY.to_owned() };
-    reads(channel.clone()).get_site_impact(request).await.expect("it lives").into_inner()
+    reads(channel.clone()).get_site_impact(request).await.expect("the node is up").into_inner()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -111,15 +111,15 @@ async fn busy_site_drains_after_requesting_terminal_dies() {
     let (_, first) = desk.nodes().next().expect("three nodes");
     let lets_in = async || CommandStream::open(first.clone()).await.is_ok();
     until("the first node has heard of the desk", lets_in).await;
-    serving(&operator, true).await.expect("nodes that serve");
+    serving(&operator, true).await.expect("the nodes are serving");
     come_to_work(&desk).await;
 
     // Wait until all agents are busy and the site hosts the leader.
     let (_, elsewhere) = operator.nodes().nth(1).expect("three nodes");
     let mut seen = Watch::open(elsewhere.clone(), None, &[]).await.expect("a watch");
-    seen.started().await.expect("it stands");
+    seen.started().await.expect("the command is accepted");
     let ledger = Arc::new(Mutex::new(Ledger::new(CITY)));
-    let account = || ledger.lock().expect("nobody panicked");
+    let account = || ledger.lock().expect("no thread panicked");
     let (doors, open) = watch::channel(true);
     let (lights, lit) = watch::channel(true);
     let desk = tokio::spawn(floor::desk(desk, seen, ledger.clone(), lit));
@@ -130,26 +130,30 @@ async fn busy_site_drains_after_requesting_terminal_dies() {
     let all = AGENTS[0] as u64;
     until("all of its agents talk", async || account().left().talking * 10 >= all * 9).await;
     let choice = LeaderChoice::Site(site(CITY));
-    let (_, leader) = operator.transfer_leader(&choice, None).await.expect("it can lead");
+    let (_, leader) =
+        operator.transfer_leader(&choice, None).await.expect("the node can become leader");
     assert_eq!(leader, Some(1));
 
     // Request the drain, and kill the requesting process as soon as the drain is visible.
     let args = ["site", "drain", CITY, "--reason", "works", "--yes", "--wait"];
     let mut terminal = quorumcall(&operator_path, &args);
     let mut terminal =
-        terminal.stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("it starts");
+        terminal.stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("the process starts");
     until("the cordon", async || account().state() != SiteState::Active).await;
-    assert!(terminal.try_wait().expect("it is ours").is_none(), "it waits for the end");
-    terminal.kill().expect("it runs");
-    terminal.wait().expect("it ended");
+    assert!(
+        terminal.try_wait().expect("the test owns the resource").is_none(),
+        "the command waits for completion"
+    );
+    terminal.kill().expect("the process is running");
+    terminal.wait().expect("the run ended");
     let busy = account().left();
-    assert!(busy.talking > 0, "it is killed while there is work left");
+    assert!(busy.talking > 0, "the kill happens while work remains");
 
     // Reported progress must match the log throughout.
     let mut told = Vec::new();
     until("the city is drained", async || {
         let answer = impact(&operator).await;
-        let (freshness, impact) = (answer.freshness.expect("it is said"), answer.impact);
+        let (freshness, impact) = (answer.freshness.expect("the field is present"), answer.impact);
         let impact = impact.expect("the site");
         let says = Left { offered: impact.offered.into(), talking: impact.talking.into() };
         told.push((freshness.applied, says, impact.wrapping_up));
@@ -175,18 +179,18 @@ async fn busy_site_drains_after_requesting_terminal_dies() {
     assert_ne!(shown["progress"]["leader_site"], CITY);
     {
         let account = account();
-        let cordon = account.since(SiteState::Draining).expect("it was drained");
-        let drained = account.since(SiteState::Drained).expect("it is drained");
+        let cordon = account.since(SiteState::Draining).expect("the drain started");
+        let drained = account.since(SiteState::Drained).expect("the site is drained");
         let led = |at: u64| account.leaders.iter().rfind(|(from, _)| *from <= at).map(|(_, n)| *n);
         // If a slow machine caused an election in between, leadership need not move.
         if led(cordon) == Some(1) {
             let left = account.leaders.iter().find(|(from, node)| *from > cordon && *node != 1);
-            let (left, _) = left.expect("the lead left");
-            assert!(*left < drained, "the lead left before the work had");
+            let (left, _) = left.expect("leadership left the site");
+            assert!(*left < drained, "leadership moved before the drain completed");
         }
         assert_ne!(led(drained), Some(1));
-        assert_eq!(account.wrong_offers, [], "from the cordon on there are no offers");
-        assert!(account.live.len() > AGENTS[1] + AGENTS[2], "others go on waiting");
+        assert_eq!(account.wrong_offers, [], "no offers are made after the cordon");
+        assert!(account.live.len() > AGENTS[1] + AGENTS[2], "other contacts keep waiting");
     }
 
     // Return the site to service and check that it gets work again.
@@ -197,7 +201,7 @@ async fn busy_site_drains_after_requesting_terminal_dies() {
         account().state() == SiteState::Active && account().offers >= all
     })
     .await;
-    doors.send(false).expect("front ends are there");
+    doors.send(false).expect("the ingresses are running");
     let mut acknowledged = 0;
     for front_end in front_ends {
         for contact in front_end.await.expect("no panic") {
@@ -208,7 +212,7 @@ async fn busy_site_drains_after_requesting_terminal_dies() {
     }
     assert!(2 * acknowledged > 3 * AGENTS.iter().sum::<usize>(), "{acknowledged}");
     assert!(account().live.is_empty(), "{:?}", account().live);
-    lights.send(false).expect("the desk is there");
+    lights.send(false).expect("the desktop is running");
     desk.await.expect("no panic");
     println!("{acknowledged} contacts, {} looks at the drain, from {busy:?}", told.len());
 }

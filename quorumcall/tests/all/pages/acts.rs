@@ -31,7 +31,7 @@ pub struct Acts {
 fn ask(page: &Page<'_>, function: &str) -> Vec<Value> {
     match page.run(&format!("{}.{function}", SCRIPT.trim_end())) {
         Value::Array(list) => list,
-        other => panic!("{function} gives {other}"),
+        other => panic!("{function} returned {other}"),
     }
 }
 
@@ -74,6 +74,6 @@ impl Acts {
         let seen = self.seen.borrow();
         let is_known = |text: &Value| text.as_str().is_some_and(|text| seen.contains(text));
         let new: Vec<_> = all.iter().filter(|text| !is_known(text)).collect();
-        assert!(new.is_empty(), "nobody has looked at {new:?}");
+        assert!(new.is_empty(), "not reviewed yet: {new:?}");
     }
 }

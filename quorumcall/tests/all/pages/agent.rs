@@ -56,7 +56,7 @@ fn pass_day(centre: &Centre, anna: &Page<'_>, ihor: &Page<'_>, language: Languag
     anna.find("heading", "Max Example");
     anna.until(&["4471-20", &mail, "It was your turn.", "No earlier contacts to show."]);
     let answer = anna.find("button", "Answer");
-    assert_eq!(answer.name, anna.say("Answer"), "without the key beside it");
+    assert_eq!(answer.name, anna.say("Answer"), "the name excludes the keyboard shortcut");
     act("Enter", "Answer");
     until("Writing");
     act("Alt+H", "Hold");
@@ -207,7 +207,7 @@ fn agent_declines_timed_offer_logs_out_and_resumes_elsewhere() {
     solomia.click("checkbox", "Keyboard shortcuts");
     solomia.press("Alt+N");
     let was_pressed = "document.querySelector('[data-do=decline]')?.hasAttribute('aria-busy')";
-    assert_eq!(solomia.run(was_pressed), false, "keys are off");
+    assert_eq!(solomia.run(was_pressed), false, "keyboard shortcuts are disabled");
     solomia.click("checkbox", "Keyboard shortcuts");
     solomia.press("Alt+N");
     solomia.find("heading", "Ready");

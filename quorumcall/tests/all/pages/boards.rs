@@ -173,10 +173,10 @@ fn supervisor_action_during_outage_is_not_executed_later() {
         "E-mail: new contacts wait in Example visits while",
     ]);
     polina.fill("textbox", "Reason", "a storm");
-    kill_process(kyiv.id(), Signal::STOP).expect("it runs");
+    kill_process(kyiv.id(), Signal::STOP).expect("the process is running");
     polina.click("button", "Do it");
     polina.until(&["This is not current"]);
-    kill_process(kyiv.id(), Signal::CONT).expect("it runs");
+    kill_process(kyiv.id(), Signal::CONT).expect("the process is running");
     // On a busy machine, the page may have timed out first.
     polina.until_so("what became of it", |seen| {
         let says = |words: &str| seen.iter().any(|one| one.name.contains(words));

@@ -62,7 +62,7 @@ pub struct Lid(Pid);
 
 impl Drop for Lid {
     fn drop(&mut self) {
-        kill_process_group(self.0, Signal::CONT).expect("it is there");
+        kill_process_group(self.0, Signal::CONT).expect("the entry exists");
     }
 }
 
@@ -103,7 +103,7 @@ impl Browser {
         }
         command.args(OPTIONS).env("TZ", time_zone).process_group(0);
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(log);
-        let mut process = command.spawn().expect("it starts");
+        let mut process = command.spawn().expect("the process starts");
         let commands = Mutex::new(process.stdin.take().expect("a pipe"));
         let answers = process.stdout.take().expect("a pipe");
         let heard = Arc::<Heard>::default();
@@ -117,7 +117,7 @@ impl Browser {
     #[must_use]
     pub fn close_lid(&self) -> Lid {
         let group = Pid::from_child(&self.process);
-        kill_process_group(group, Signal::STOP).expect("it runs");
+        kill_process_group(group, Signal::STOP).expect("the process is running");
         Lid(group)
     }
 

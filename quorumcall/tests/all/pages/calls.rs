@@ -140,7 +140,7 @@ fn agent_changes_phone_records_call_and_schedules_callback() {
     answer(&lev);
     let Ring { token, phone, answers, .. } = telephones.until("rings a phone", ring);
     assert_eq!(phone, Some(Phone { name: "7001".to_owned(), site: "kyiv".to_owned() }));
-    assert!(!answers, "he has answered on the page");
+    assert!(!answers, "the agent answered on the page");
     telephones.tell(Command::Bridged(Bridged { contact: contact.clone(), token }));
     lev.find("heading", "Talking");
     acts.look(&lev);
@@ -171,7 +171,7 @@ fn agent_changes_phone_records_call_and_schedules_callback() {
     lev.press("Alt+E");
     lev.find("heading", "Wrap-up");
     acts.look(&lev);
-    assert!(lev.says("Solved") && !lev.says("Broken"), "results of this queue alone");
+    assert!(lev.says("Solved") && !lev.says("Broken"), "only this queue's dispositions are shown");
     lev.press("Alt+B");
     lev.find("button", "Promise the call");
     acts.look(&lev);

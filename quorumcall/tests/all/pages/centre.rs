@@ -272,7 +272,7 @@ impl Centre {
     }
 
     fn running() -> Arc<Self> {
-        let mut shared = SHARED.lock().expect("the first test has founded it");
+        let mut shared = SHARED.lock().expect("the first test bootstrapped the cluster");
         let (count, centre) = &mut *shared;
         if let Some(centre) = centre.upgrade() {
             return centre;

@@ -75,7 +75,7 @@ fn load_in_kyiv(
         if is_there.get() {
             return took;
         }
-        assert!(begun.elapsed() < PATIENCE, "the page never stays in Kyiv");
+        assert!(begun.elapsed() < PATIENCE, "the page never settled on Kyiv");
     }
 }
 
@@ -89,10 +89,7 @@ fn close_lid(laptop: &Browser, page: &Page<'_>) -> Lid {
 fn check(took: Duration, load: Duration) {
     println!("everything is there again after {took:.1?}; the page loads in {load:.1?}");
     let longest = NOTICED + REST.max(REST_IN_LOADS * load);
-    assert!(
-        took < longest,
-        "the page was not whole for {took:.1?}, and may be so for {longest:.1?}"
-    );
+    assert!(took < longest, "the page was degraded for {took:.1?}; the limit is {longest:.1?}");
 }
 
 /// Takes down Petro's site during a conversation. Returns his page, connected to Lviv with the
@@ -134,7 +131,7 @@ fn page_fails_over_to_gateway_with_another_hostname() {
     let Some(centre) = Centre::shared() else { return };
     let [kyiv, lviv] = serve_by_name(&centre.world);
     let page = go_on(&centre, &kyiv, |gateway| {
-        kill_process(gateway.id(), Signal::KILL).expect("it runs");
+        kill_process(gateway.id(), Signal::KILL).expect("the process is running");
     });
     // The other site's own URL does not require a new sign-in either.
     let other = page.open_beside("about:blank");
@@ -156,7 +153,9 @@ fn page_fails_over_from_frozen_site_and_reports_outage() {
     fs::write(&site, "[[site]]\nid = \"kyiv\"\nname = \"Kyiv\"\nreturn_after = \"1s\"\n")
         .expect("writable");
     centre.world.must(&["apply", "-f", &site.display().to_string(), "--yes", "--reason", "test"]);
-    let signal = |process: Pid, signal: Signal| kill_process(process, signal).expect("it runs");
+    let signal = |process: Pid, signal: Signal| {
+        kill_process(process, signal).expect("the process is running")
+    };
     let node = Pid::from_child(node);
     let petro = go_on(&centre, &kyiv, |gateway| {
         // Simulate a power cut: connections are not closed.

@@ -38,7 +38,7 @@ impl Crm {
     /// Returns the heads of the requests whose URL ends with the contact's ID.
     pub fn asked(&self, contact: &str) -> Vec<String> {
         let end = format!("id={contact} HTTP");
-        let asked = self.asked.lock().expect("nobody panics");
+        let asked = self.asked.lock().expect("no thread panicked");
         asked.iter().filter(|head| head.contains(&end)).cloned().collect()
     }
 }
@@ -53,7 +53,7 @@ fn answer(stream: TcpStream, asked: &Mutex<Vec<String>>) -> Option<()> {
         }
     }
     if !head.starts_with("GET /favicon.ico") {
-        asked.lock().expect("nobody panics").push(head);
+        asked.lock().expect("no thread panicked").push(head);
     }
     let length = PAGE.len();
     let answer = format!(

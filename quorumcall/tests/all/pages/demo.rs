@@ -40,7 +40,7 @@ pub fn take_a_call(folder: &Path, address: &str) {
         has("heading", "Talking")
     });
     let took = begun.get().elapsed();
-    assert!(took < TALKS_WITHIN, "nobody talked for {took:.1?}");
+    assert!(took < TALKS_WITHIN, "no conversation for {took:.1?}");
     agent.open_beside(&format!("http://{address}/wall")).until(&["Support", "in conversation"]);
     if are_pictures_wanted() {
         agent.fill("textbox", "Notes", "Wants a copy of the bill.");

@@ -148,7 +148,7 @@ fn transfer_goes_to_typed_target_despite_slow_list() {
     denys.press("Enter");
     denys.run("document.querySelector('#targets [name=to]').click()");
     denys.until_true("document.querySelector('#targets').open");
-    assert_eq!(denys.run(DONE), "accept", "what is there belongs to another text");
+    assert_eq!(denys.run(DONE), "accept", "the listed results belong to an earlier search");
     denys.run("open()");
     denys.find("heading", "Wrap-up");
     centre.until_known("contacts/subscription", |it| it["queue"] == "deliveries");
@@ -162,14 +162,14 @@ fn outage_discards_actions_but_keeps_notes() {
     let fedir = centre.begin("fedir", &kyiv);
     answer(&centre, &fedir, "invoice-copy", "invoices");
     fedir.run(END_EARLY);
-    kill_process(kyiv.id(), Signal::STOP).expect("it runs");
+    kill_process(kyiv.id(), Signal::STOP).expect("the process is running");
     fedir.click("button", "Hold");
     fedir.fill("textbox", "Notes", "Wants a copy.");
     fedir.until(&["It may have been done"]);
     fedir.until_true("window.early === 'This page has just changed: look again.'");
     fedir.until(&["No city answers this page."]);
     axe::check(&fedir);
-    kill_process(kyiv.id(), Signal::CONT).expect("it runs");
+    kill_process(kyiv.id(), Signal::CONT).expect("the process is running");
     // Once the notes arrive, the gateway has read all buffered requests.
     centre.until_known("contacts/invoice-copy", |it| it["notes"] == "Wants a copy.");
     fedir.find("heading", "Writing");

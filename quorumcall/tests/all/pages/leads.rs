@@ -108,14 +108,10 @@ fn take_all_along(floor: &Page<'_>) {
     }
     let places = floor.run("[...document.querySelectorAll('main > div')].map(({id}) => id)");
     let places = places.as_array().expect("a list").iter().map(ToString::to_string);
-    assert_eq!(
-        ordered,
-        places.collect::<BTreeSet<_>>(),
-        "each place has a list that can be ordered"
-    );
+    assert_eq!(ordered, places.collect::<BTreeSet<_>>(), "each view has a sortable list");
     // The site and news lists are short, and agents also appear in a table.
     let others = "[...document.querySelectorAll('main ul')].filter(one => !one.closest('#sites, #news, #agents')).length";
-    assert_eq!(floor.run(others), 0, "lists that are no tables");
+    assert_eq!(floor.run(others), 0, "unexpected lists that are not tables");
 }
 
 #[test]

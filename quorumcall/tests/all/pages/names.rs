@@ -19,7 +19,8 @@ pub const DOMAIN: &str = "desk.example";
 
 /// Starts the Kyiv and Lviv gateways, each with its own hostname.
 pub fn serve_by_name(world: &World) -> [Gateway; 2] {
-    let mut authority = CertificateParams::new(Vec::<String>::new()).expect("no names");
+    let mut authority =
+        CertificateParams::new(Vec::<String>::new()).expect("an empty name list is valid");
     authority.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
     let key = KeyPair::generate().expect("a key");
     let root = authority.self_signed(&key).expect("a certificate");
@@ -53,12 +54,13 @@ pub fn serve_by_name(world: &World) -> [Gateway; 2] {
 /// errors.
 fn check(authority: &Certificate, name: String, address: &str) {
     let mut roots = RootCertStore::empty();
-    roots.add(authority.der().clone()).expect("an authority");
+    roots.add(authority.der().clone()).expect("a valid CA certificate");
     let config = ClientConfig::builder_with_provider(Arc::new(default_provider()));
-    let config = config.with_protocol_versions(&[&TLS13]).expect("it has this one");
+    let config =
+        config.with_protocol_versions(&[&TLS13]).expect("the protocol version is supported");
     let config = config.with_root_certificates(roots).with_no_client_auth();
     let name = ServerName::try_from(name).expect("a name");
-    let mut tls = ClientConnection::new(Arc::new(config), name).expect("good settings");
-    let mut line = TcpStream::connect(address).expect("it listens");
-    tls.complete_io(&mut line).expect("the certificate is good for this name");
+    let mut tls = ClientConnection::new(Arc::new(config), name).expect("valid settings");
+    let mut line = TcpStream::connect(address).expect("a listen address");
+    tls.complete_io(&mut line).expect("the certificate is valid for this name");
 }

@@ -36,7 +36,11 @@ fn user_text_is_escaped_and_fits_on_every_page() {
     keeps_its_shape(&vira, "offer", &["<b>order</b>", "<i>12</i>", PAGE, &queue]);
     // The CRM receives the name as a single value, and Enter still answers the offer.
     vira.find("link", "Customer’s card");
-    assert_eq!(vira.run("document.querySelectorAll('#contacts a').length"), 1, "the only link");
+    assert_eq!(
+        vira.run("document.querySelectorAll('#contacts a').length"),
+        1,
+        "there is exactly one link"
+    );
     vira.until_true("document.querySelector('iframe')?.inert === true");
     vira.until_so("the customer in the CRM", |_| centre.crm.asked("broken").len() > 1);
     vira.until_true("document.activeElement?.dataset.do === 'accept'");

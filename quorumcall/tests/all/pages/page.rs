@@ -245,7 +245,7 @@ impl<'a> Page<'a> {
                 return found;
             }
             // The actual content is printed on drop.
-            assert!(begun.elapsed() < PATIENCE, "never on this page: {what}");
+            assert!(begun.elapsed() < PATIENCE, "timed out waiting on this page for: {what}");
             // A page that is loading returns without waiting.
             thread::sleep(ASK_AFTER.saturating_sub(asked.elapsed()));
         }

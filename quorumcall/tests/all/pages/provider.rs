@@ -59,7 +59,7 @@ impl Provider {
             .stdout(Stdio::piped())
             .stderr(File::create(file("provider.err")).expect("writable"))
             .spawn()
-            .expect("it starts");
+            .expect("the process starts");
         let says = BufReader::new(process.stdout.take().expect("a pipe"));
         let mut provider = Self { address, process, says, _only: None };
         provider.until_done();
@@ -91,7 +91,7 @@ impl Provider {
     /// Sends a command to the provider's script and waits for completion.
     fn must(&mut self, deed: &str) {
         let mut tell = self.process.stdin.as_ref().expect("a pipe");
-        writeln!(tell, "{deed}").expect("it listens");
+        writeln!(tell, "{deed}").expect("a listen address");
         self.until_done();
     }
 
@@ -100,7 +100,7 @@ impl Provider {
         while said.trim() != "done" {
             said.clear();
             let read = self.says.read_line(&mut said).expect("a line");
-            assert!(read > 0, "it has ended: provider.err says why");
+            assert!(read > 0, "the provider exited: see provider.err");
         }
     }
 }

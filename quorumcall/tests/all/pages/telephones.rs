@@ -43,7 +43,9 @@ impl Telephones {
 
     /// Enqueues an inbound call.
     pub fn call(&mut self, contact: &str, queue: &str, from: &str) {
-        let attributes = Attributes::default().behind("from", from).expect("a short one");
+        let attributes = Attributes::default()
+            .behind("from", from)
+            .expect("the value is within the length limit");
         self.tell(Command::Enqueue(stored::Enqueue {
             contact: contact.to_owned(),
             queue: queue.to_owned(),
@@ -68,11 +70,11 @@ impl Telephones {
 
     /// Sends a command and waits for it to complete.
     pub fn tell(&mut self, command: Command) {
-        let asked = self.lines.ask(command).expect("it has time for this");
+        let asked = self.lines.ask(command).expect("the ingress has capacity for the request");
         loop {
             match self.hear("gets an answer") {
                 IngressNews::Answered { tag, result, .. } if tag == asked => {
-                    result.expect("it is done");
+                    result.expect("the operation succeeds");
                     return;
                 }
                 IngressNews::Happened { event, .. } => self.happened.push_back(event),
@@ -105,7 +107,7 @@ impl Telephones {
     fn hear(&mut self, what: &str) -> IngressNews {
         let Self { lines, runtime, .. } = self;
         let news = runtime.block_on(async { timeout(PATIENCE, lines.next()).await });
-        let news = news.unwrap_or_else(|_| panic!("the telephone system never {what}"));
+        let news = news.unwrap_or_else(|_| panic!("the PBX never {what}"));
         println!("the telephone system hears: {news:?}");
         news
     }

@@ -135,7 +135,7 @@ impl Asker {
             assert!(output.status.success(), "{address}: {}", text(&output.stderr));
             address = text(&output.stdout).to_owned();
         }
-        json!({ "back": address.strip_prefix(&format!("http://{gateway}")).expect("the way back") })
+        json!({ "back": address.strip_prefix(&format!("http://{gateway}")).expect("the return address") })
     }
 }
 
@@ -149,11 +149,11 @@ fn body_of(answer: &mut Answer) -> Vec<u8> {
     loop {
         let mut size = String::new();
         answer.body.read_line(&mut size).expect("a chunk");
-        let size = u64::from_str_radix(size.trim_end(), 16).expect("its size");
+        let size = u64::from_str_radix(size.trim_end(), 16).expect("a valid size");
         if size == 0 {
             return body;
         }
         answer.body.by_ref().take(size).read_to_end(&mut body).expect("a chunk");
-        answer.body.skip_until(b'\n').expect("its end");
+        answer.body.skip_until(b'\n').expect("the block is terminated");
     }
 }

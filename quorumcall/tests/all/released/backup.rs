@@ -25,22 +25,22 @@ const BACKUPS: [(&str, usize); 3] =
 /// Loads the state from a node's snapshot and verifies it against the stored hash.
 fn centre(disk: &RealDisk) -> Centre {
     let snapshots = SnapshotStore::look(Arc::new(disk.clone()));
-    let snapshot = snapshots.latest().expect("it can be read").expect("a snapshot");
+    let snapshot = snapshots.latest().expect("the data is readable").expect("a snapshot");
     let mut restorer = Some(Restorer::new());
     let read = snapshot.read_payload::<StorageError>(|piece| {
-        let so_far = restorer.take().expect("it is put back");
+        let so_far = restorer.take().expect("the restorer is present");
         restorer = Some(so_far.push(piece).expect("the state can be read"));
         Ok(())
     });
-    read.expect("it is what was written");
-    restorer.expect("it is put back").finish().expect("the whole state")
+    read.expect("the data matches what was written");
+    restorer.expect("the restorer is present").finish().expect("the state is complete")
 }
 
 fn records(disk: &RealDisk) -> Vec<LoggedRecord> {
     let index = Box::new(MemoryIndex::default());
     let store = RecordStore::open(Arc::new(disk.clone()), index).expect("records");
     let last = store.covered_to().expect("segments");
-    store.records(0..=last).expect("they can be read")
+    store.records(0..=last).expect("the records are readable")
 }
 
 /// Extracts the facts that `backup.json` records.
@@ -80,12 +80,12 @@ fn is_restored_whole(name: &str, calls: usize) {
     restore.arg(format!("{FOLDER}/{name}.qc")).arg("--new-authority");
     // The address is unused, since the node is never started.
     restore.args(["--site", "kyiv", "--listen", "127.0.0.1:7800", "--profile", "city"]);
-    let restored = restore.output().expect("the program starts");
+    let restored = restore.output().expect("the binary starts");
     assert_eq!(restored.status.code(), Some(0), "{}", text(&restored.stderr));
     let warning = text(&restored.stderr);
     assert!(warning.contains("--erased FILE"), "no list of erased customers is given: {warning}");
 
-    let checked = daemon(PROGRAM.as_ref(), "check", &data).output().expect("the program starts");
+    let checked = daemon(PROGRAM.as_ref(), "check", &data).output().expect("the binary starts");
     assert_eq!(checked.status.code(), Some(0), "{}", text(&checked.stdout));
     let disk = RealDisk::new(&data);
     let records = records(&disk);

@@ -34,7 +34,7 @@ fn node_accepts_every_released_setting() {
     let written = parse(&whole.join("\n"));
     assert_eq!(written.log.kept_entries, 8_192);
     assert_eq!(written.limits.watch_events, 131_072);
-    assert_eq!(written, parse(&sample), "a default is another one now");
+    assert_eq!(written, parse(&sample), "a default value has changed");
 }
 
 #[test]

@@ -111,7 +111,7 @@ impl Story {
 
     /// Executes a line and returns the response in its recorded form.
     fn ask(&mut self, line: &str) -> Value {
-        let (who, what) = line.split_once(' ').expect("who asks");
+        let (who, what) = line.split_once(' ').expect("the line names the requester");
         let asker = self.askers.entry(who.to_owned()).or_default();
         let mut answer = match line.strip_prefix("hook gets ") {
             Some(wanted) => {
@@ -180,7 +180,7 @@ fn routes_match_release_before_and_after_finalising_upgrade() {
     let answers = GROWN.iter().fold(kept(ANSWERS), |all, (before, now)| all.replace(before, now));
     let answers: Vec<_> = answers.lines().map(crate::world::json).collect();
     let asked: Vec<_> = answers.iter().filter_map(|answer| answer["asked"].as_str()).collect();
-    assert_eq!(asked, requests(), "these were recorded");
+    assert_eq!(asked, requests(), "the requests match the recorded ones");
     for is_finalized in [false, true] {
         let Some(mut story) = Story::begin(Path::new(PROGRAM)) else { return };
         if is_finalized {

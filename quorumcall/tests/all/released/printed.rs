@@ -54,12 +54,12 @@ fn daemon_output_stays_parseable_by_scripts() {
     for (line, begin) in PRINTED {
         let mut command = Command::new(&daemon);
         let output = command.args(line.split(' ')).current_dir(&folder).output();
-        let output = output.expect("the program starts");
+        let output = output.expect("the binary starts");
         assert_eq!(output.status.code(), Some(0), "{line}: {}", text(&output.stderr));
         let printed: Vec<_> = text(&output.stdout).lines().map(without_id).collect();
         assert!(printed.len() >= begin.len(), "{line}: {printed:#?}");
         for (printed, begin) in printed.iter().zip(begin) {
-            assert!(printed.starts_with(begin), "{line}: {printed}, and not {begin}");
+            assert!(printed.starts_with(begin), "{line}: got {printed}, expected {begin}");
         }
     }
 }

@@ -69,7 +69,7 @@ pub fn address() -> String {
 pub fn until_listens(address: &str) {
     let begun = Instant::now();
     while TcpStream::connect(address).is_err() {
-        assert!(begun.elapsed() < PATIENCE, "nobody listens at {address}");
+        assert!(begun.elapsed() < PATIENCE, "nothing is listening at {address}");
         thread::sleep(Duration::from_millis(20));
     }
 }
@@ -120,7 +120,7 @@ impl World {
 
     /// Runs `quorumcall node …` to completion.
     pub fn node(&self, args: &[&str], data: &str) -> Output {
-        self.command(args, data).output().expect("it starts")
+        self.command(args, data).output().expect("the process starts")
     }
 
     /// Starts a node in the background, with its output redirected to files.
@@ -130,21 +130,24 @@ impl World {
             Stdio::from(std::fs::File::create(path).expect("a file"))
         };
         let mut command = self.command(args, data);
-        let child = command.stdout(file("out")).stderr(file("err")).spawn().expect("it starts");
+        let child =
+            command.stdout(file("out")).stderr(file("err")).spawn().expect("the process starts");
         self.nodes.push((data.to_owned(), child));
     }
 
     pub fn signal(&self, data: &str, signal: Signal) {
-        let (_, node) = self.nodes.iter().find(|(name, _)| name == data).expect("it runs");
-        kill_process(Pid::from_child(node), signal).expect("it runs");
+        let (_, node) =
+            self.nodes.iter().find(|(name, _)| name == data).expect("the process is running");
+        kill_process(Pid::from_child(node), signal).expect("the process is running");
     }
 
     /// Kills a node with SIGKILL.
     pub fn kill(&mut self, data: &str) {
-        let at = self.nodes.iter().position(|(name, _)| name == data).expect("it runs");
+        let at =
+            self.nodes.iter().position(|(name, _)| name == data).expect("the process is running");
         let (_, mut node) = self.nodes.remove(at);
-        node.kill().expect("it runs");
-        node.wait().expect("it ended");
+        node.kill().expect("the process is running");
+        node.wait().expect("the run ended");
     }
 
     fn operators_command(&self, args: &[&str]) -> Command {
@@ -158,7 +161,7 @@ impl World {
 
     /// Runs a CLI command non-interactively as the operator.
     pub fn operator(&self, args: &[&str]) -> Output {
-        self.operators_command(args).output().expect("the program starts")
+        self.operators_command(args).output().expect("the binary starts")
     }
 
     /// Runs a command with a long timeout, asserts that it succeeds, and returns its stdout.
@@ -179,7 +182,7 @@ impl World {
     pub fn token(&self, site: &str, role: &str) -> String {
         let token =
             self.must(&["cluster", "join-token", "--site", site, "--role", role, "--ttl", "1h"]);
-        assert_eq!(token.lines().count(), 1, "alone on standard output: {token}");
+        assert_eq!(token.lines().count(), 1, "only the token is on standard output: {token}");
         token.trim().to_owned()
     }
 

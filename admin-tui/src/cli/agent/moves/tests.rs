@@ -240,7 +240,7 @@ fn unknown_ids_move_no_agents() {
 #[test]
 fn plan_reports_contacts_offered_immediately() {
     let node = Node::at_work();
-    let contact = |id: &str| ContactId::new(id).expect("an id");
+    let contact = |id: &str| ContactId::new(id).expect("a valid ID");
     let plan = || {
         let petro = ["agent", "move", "petro", "--to", "general", "--for", "1h", "--dry-run"];
         node.run(&[&petro[..], &["-o", "json"]].concat()).ok().json()

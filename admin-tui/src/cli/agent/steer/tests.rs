@@ -27,7 +27,7 @@ fn steer(node: &Node, args: &[&str]) -> Ran {
 
 /// Returns the agent to whom `c-1` is offered, and the offer token.
 fn offered(node: &Node) -> (String, OfferToken) {
-    let contact = ContactId::new("c-1").expect("an id");
+    let contact = ContactId::new("c-1").expect("a valid ID");
     let inside = node.inside();
     let board = inside.centre.board();
     let slot = inside.centre.contact_slot(&contact).expect("live");
@@ -37,7 +37,7 @@ fn offered(node: &Node) -> (String, OfferToken) {
 
 /// Connects `c-1` to the agent it is offered to, and returns that agent.
 fn connect(node: &Node) -> String {
-    let contact = ContactId::new("c-1").expect("an id");
+    let contact = ContactId::new("c-1").expect("a valid ID");
     let (agent, token) = offered(node);
     let mut inside = node.inside();
     inside.must(&agent, WorkCommand::Accept { contact: contact.clone(), token });
@@ -104,9 +104,9 @@ fn named_agents_must_be_logged_in_but_filters_skip() {
     assert_eq!(node.sent().len(), 2);
     node.inside().fault = Fault::KnowsNoPreviews;
     steer(&node, &to_meeting).ok();
-    assert_eq!(node.sent().len(), 4, "nodes of the release before foretell nothing");
+    assert_eq!(node.sent().len(), 4, "nodes of the previous release give no preview");
     steer(&node, &["end-move", "--queue", "billing"]).ok();
-    assert_eq!(node.sent().len(), 4, "nobody was moved");
+    assert_eq!(node.sent().len(), 4, "no agent was moved");
 }
 
 #[test]

@@ -193,7 +193,7 @@ fn concurrent_exports_to_one_file_are_rejected() {
     let export = || node.run(&["audit", "export", path.to_str().expect("a path")]);
     has(&node, &all, &all);
     let other = File::create(&path).expect("a file");
-    other.lock().expect("its lock");
+    other.lock().expect("the lock is acquired");
     let refused = export();
     assert_eq!(refused.error(), "E-PRECONDITION");
     assert!(refused.err.contains("another export is writing to the file"), "{refused:?}");
@@ -242,7 +242,7 @@ fn syslog_lines_follow_rfc_5424() {
     let line = ran.out.lines().next().expect("a line");
     let head = "<109>1 2026-12-21T12:00:00Z ";
     assert!(line.starts_with(head) && line.contains(" quorumcall - audit - {\""), "{line}");
-    assert_eq!(read_cursor(line.as_bytes()).expect("an act").link(), all[0].link);
+    assert_eq!(read_cursor(line.as_bytes()).expect("an audit entry").link(), all[0].link);
 }
 
 #[test]
@@ -257,10 +257,10 @@ fn entries_are_sent_by_socket_or_tcp_and_retried() {
     export(&log).ok();
     let mut room = [0; 8192];
     for act in &all[..2] {
-        let length = socket.recv(&mut room).expect("an act");
+        let length = socket.recv(&mut room).expect("an audit entry");
         let line = &room[..length];
         assert!(line.starts_with(b"<109>quorumcall: {"), "{}", line.escape_ascii());
-        assert_eq!(read_cursor(line).expect("an act").link(), act.link);
+        assert_eq!(read_cursor(line).expect("an audit entry").link(), act.link);
     }
 
     has(&node, &all, &all);
@@ -273,12 +273,12 @@ fn entries_are_sent_by_socket_or_tcp_and_retried() {
         sent
     });
     export(&address).ok();
-    let sent = server.join().expect("it has read all");
+    let sent = server.join().expect("the server has read everything");
     let (length, line) = sent.split_once(' ').expect("a length");
     assert_eq!(length, line.len().to_string());
     assert!(line.ends_with("}\n"), "{line}");
     assert!(line.starts_with("<109>1 2026-12-21T12:00:00"), "{line}");
-    assert_eq!(read_cursor(line.as_bytes()).expect("an act").link(), all[2].link);
+    assert_eq!(read_cursor(line.as_bytes()).expect("an audit entry").link(), all[2].link);
 }
 
 #[test]
@@ -291,19 +291,19 @@ fn oversized_entry_is_truncated_and_later_ones_sent() {
     let told = |(record, changes): (&AuditRecord, usize)| {
         let stored = Some(audit_record_to_stored(record));
         let entry = api::AuditEntry { index: 1, ordinal: 0, record: stored };
-        let mut line = Line::of(entry, None).expect("an act");
+        let mut line = Line::of(entry, None).expect("an audit entry");
         line.act.changes = (0..changes).map(|n| change(format!("queues.{n}"))).collect();
         let json = json(&line).expect("JSON");
         (line.act, json)
     };
     let all = acts(3);
     let lines: Vec<_> = all.iter().zip([1, 12, 0]).map(told).collect();
-    syslog::send(log.to_str().expect("a path"), &lines, "test").expect("it takes them");
+    syslog::send(log.to_str().expect("a path"), &lines, "test").expect("the lines are accepted");
     let mut room = [0; 8192];
     for (act, (is_cut, changes)) in all.iter().zip([(true, 1..2), (true, 2..12), (false, 0..1)]) {
-        let length = socket.recv(&mut room).expect("an act");
+        let length = socket.recv(&mut room).expect("an audit entry");
         let line = &room[..length];
-        assert_eq!(read_cursor(line).expect("an act").link(), act.link);
+        assert_eq!(read_cursor(line).expect("an audit entry").link(), act.link);
         let begins = line.iter().position(|byte| *byte == b'{').expect("JSON");
         let json: serde_json::Value = serde_json::from_slice(&line[begins..]).expect("JSON");
         is_documented(&json);

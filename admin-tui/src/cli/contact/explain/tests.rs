@@ -79,7 +79,7 @@ fn story(
 #[test]
 fn waiting_contact_is_explained() {
     let story = story(waiting());
-    assert_eq!(story.freshness.applied, 9, "as old as the oldest of its parts");
+    assert_eq!(story.freshness.applied, 9, "freshness is that of the oldest part");
     let text = story.table();
     let told: Vec<_> = text.lines().take(20).collect();
     assert_eq!(
@@ -157,7 +157,7 @@ fn queue_position_is_explained_by_head_start() {
 
 #[test]
 fn closed_contact_is_reported_as_closed() {
-    let id = ContactId::new("c-1").expect("an id");
+    let id = ContactId::new("c-1").expect("a valid ID");
     let closed = stored::ClosedContact {
         closed_ms: NOW - 60_000,
         outcome: stored::Outcome::Abandoned.into(),

@@ -38,7 +38,7 @@ fn closure_keeps_positions_of_waiting_contacts() {
     let until = closed_until(&node).expect("closed");
     let left = until.since(wall_time());
     assert!(left > Millis::minutes(119) && left <= Millis::hours(2), "{left:?}");
-    assert_eq!(node.inside().centre.counts().0, 3, "nobody is turned away");
+    assert_eq!(node.inside().centre.counts().0, 3, "no contact is rejected");
 
     node.show();
     let json = node.run(&["queue", "reopen", "billing", "--yes", "-o", "json"]).ok().json();
@@ -95,7 +95,7 @@ fn flush_rejects_waiting_contacts() {
     assert_eq!(node.sent(), []);
     let ran = node.run(&[&flush[..], &AGREED].concat()).ok();
     assert!(ran.out.contains("1 contact is REJECTED"), "{}", ran.out);
-    assert_eq!(node.inside().centre.counts().0, 2, "those before agents stay");
+    assert_eq!(node.inside().centre.counts().0, 2, "contacts offered to agents remain");
 }
 
 /// The ingress is gone, and with it the other callers' channels.
@@ -107,7 +107,7 @@ fn callbacks_are_not_counted_as_rejected() {
     let mut config = QueueConfig::new(billing.clone(), Label::new("Billing").expect("a label"));
     config.channels = Channels::of(&[Channel::Voice, Channel::Callback]);
     inside.must(ADMIN, ConfigCommand::PutQueue { config, expected: None });
-    let callback = ContactId::new("callback").expect("an id");
+    let callback = ContactId::new("callback").expect("a valid ID");
     let callback = Enqueue::new(callback, billing, Channel::Callback);
     inside.must("edge", ContactCommand::Enqueue(callback));
     let (ingress, at) = (principal("edge"), NodeId(1));
@@ -142,7 +142,8 @@ fn time_of_day_uses_centre_zone_with_older_nodes() {
     node.run(&[&until[..], &AGREED].concat()).ok();
     let until = closed_until(&node).expect("closed").0;
     let until = jiff::Timestamp::from_millisecond(until as i64).expect("a time");
-    let there = until.to_zoned(jiff::tz::TimeZone::get("Europe/Kyiv").expect("it is built in"));
+    let there =
+        until.to_zoned(jiff::tz::TimeZone::get("Europe/Kyiv").expect("the time zone is built in"));
     assert_eq!((there.hour(), there.minute()), (12, 0));
 }
 

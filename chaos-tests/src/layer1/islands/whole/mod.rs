@@ -122,7 +122,7 @@ impl Run {
     }
 
     async fn configure(&self, scenario: Scenario, mut dice: Dice) {
-        let admin = PrincipalId::new(ADMIN).expect("a proper principal");
+        let admin = PrincipalId::new(ADMIN).expect("a valid principal");
         for command in setup::configuration(scenario) {
             let (id, issued_at) = (RequestId(dice.next().into()), self.log_time());
             let request = Some(Request { id, issued_at, elevation: None });

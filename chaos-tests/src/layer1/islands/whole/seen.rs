@@ -31,10 +31,9 @@ impl Seen {
         if own.is_none() && index <= self.last {
             return; // Already seen from another node.
         }
-        let decoded = entry
-            .submissions
-            .iter()
-            .map(|bytes| decode_submission(bytes).expect("what clients here send can be decoded"));
+        let decoded = entry.submissions.iter().map(|bytes| {
+            decode_submission(bytes).expect("the simulated clients' submissions decode")
+        });
         let applied = Arc::new(AppliedEntry {
             index,
             stamp: entry.stamp,

@@ -20,7 +20,7 @@ async fn users_follow_island_while_api_clients_stay_on_cluster() {
     assert_eq!(state["island"], Value::Null);
 
     side.send_replace(Side::Island { epoch: 7, site: "kyiv".to_owned(), address });
-    let (_, state) = page.event().await.expect("it goes on");
+    let (_, state) = page.event().await.expect("the operation continues");
     assert_eq!(state["island"], "kyiv");
     let done = gateway.ask("agent", "POST /seat/acts", r#"{"do":"ready"}"#).await;
     assert_eq!((done.status, done.json().await), (200, json!({ "done": true })));
@@ -36,6 +36,6 @@ async fn users_follow_island_while_api_clients_stay_on_cluster() {
     }
 
     side.send_replace(Side::Cluster);
-    let (_, state) = page.event().await.expect("it goes on");
+    let (_, state) = page.event().await.expect("the operation continues");
     assert_eq!((&state["island"], gateway.node.opened()), (&Value::Null, 3));
 }

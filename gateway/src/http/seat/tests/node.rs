@@ -134,7 +134,7 @@ impl Node {
         let secret = PrivateKeyDer::Pkcs8(key.serialize_der().into());
         let config = ServerConfig::builder_with_provider(Arc::new(default_provider()))
             .with_protocol_versions(&[&TLS13])
-            .expect("it is known")
+            .expect("the value is supported")
             .with_no_client_auth()
             .with_single_cert(vec![certificate.der().clone()], secret);
         let mut config = config.expect("a certificate");
@@ -275,7 +275,7 @@ impl Node {
     /// Sends an event to the agent's desktop.
     pub fn tell(&self, event: Event) {
         let desktop = self.seen(|seen| seen.desktop.clone()).expect("a desktop");
-        desktop.send(api::DesktopEvent { index: 7, event: Some(event) }).expect("it listens");
+        desktop.send(api::DesktopEvent { index: 7, event: Some(event) }).expect("a listen address");
     }
 
     async fn answer(&self, request: Request<Incoming>) -> Response<Body> {
@@ -369,7 +369,7 @@ impl Node {
             "Administration/SteerContact" => {
                 let asked: api::SteerContactRequest = messages.next().await.expect("a request");
                 let command = asked.command.and_then(|command| command.command);
-                let command = command.expect("something to do");
+                let command = command.expect("a command");
                 self.seen(|seen| seen.steered.push((command, asked.reason)));
                 reply(&done())
             }
@@ -409,7 +409,7 @@ impl Node {
     /// Streams the events after the request's token, then stays idle.
     async fn tell_all(&self, mut messages: Messages) -> Response<Body> {
         let asked: api::WatchRequest = messages.next().await.expect("a request");
-        let after = asked.after.expect("a place in the log");
+        let after = asked.after.expect("a log position");
         let told = |index, news| {
             let token = Some(api::Token { index, ..after });
             Frame::data(framed(&api::WatchResponse { token, news: Some(news) }))

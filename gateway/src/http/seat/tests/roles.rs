@@ -106,7 +106,7 @@ async fn every_route_allows_exactly_its_intended_roles() {
     // `/seat/events` opens the session that the agent's later actions need.
     for &(method, path, rule) in &all {
         let needed = meant.get(&(method, rule));
-        let needed = needed.unwrap_or_else(|| panic!("{method} {path} is for nobody"));
+        let needed = needed.unwrap_or_else(|| panic!("{method} {path} has no permitted role"));
         let request = format!("{method} {}", path.replace(['{', '}'], ""));
         let body = match path {
             "/seat/sign-in" => json!({ "name": "viewer", "password": PASSWORD }),
@@ -137,9 +137,9 @@ async fn every_route_allows_exactly_its_intended_roles() {
         }
     }
     let rules: BTreeSet<_> = all.iter().map(|(method, _, rule)| (*method, *rule)).collect();
-    assert_eq!(rules, meant.into_keys().collect::<BTreeSet<_>>(), "a rule is of no route");
+    assert_eq!(rules, meant.into_keys().collect::<BTreeSet<_>>(), "a rule matches no route");
     let unsigned = gateway.node.unsigned();
-    assert!(unsigned.is_empty(), "made with the rights of the gateway: {unsigned:?}");
+    assert!(unsigned.is_empty(), "sent with the gateway's own permissions: {unsigned:?}");
 }
 
 #[tokio::test]
@@ -157,5 +157,5 @@ async fn lists_match_openapi_fields() {
         assert!(given.keys().eq(fields.keys()), "{path}: {given:?} and {fields:?}");
         lists += 1;
     }
-    assert!(lists > 9, "{lists} were asked for");
+    assert!(lists > 9, "{lists} lists were requested");
 }

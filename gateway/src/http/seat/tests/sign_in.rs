@@ -30,8 +30,8 @@ async fn password_sign_in_creates_session() {
         "gateways": [HERE, THERE], "site": "kyiv",
     });
     assert_eq!(person, known);
-    assert!(!person.to_string().contains("qs_"), "no script gets the secret");
-    let (session, _) = cookie.split_once(';').expect("it has attributes");
+    assert!(!person.to_string().contains("qs_"), "the secret is not exposed to scripts");
+    let (session, _) = cookie.split_once(';').expect("the cookie has attributes");
     let me = gateway.send("GET /seat/me", &format!("Cookie: {session}\r\n"), "").await;
     assert_eq!((me.status, me.json().await), (200, person));
 
@@ -68,11 +68,11 @@ async fn provider(role: &'static str) -> u16 {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.expect("a port");
     let port = listener.local_addr().expect("bound").port();
     tokio::spawn(async move {
-        let (mut stream, _) = listener.accept().await.expect("somebody asks");
+        let (mut stream, _) = listener.accept().await.expect("a client connects");
         let mut asked = [0; 4];
         stream.read_exact(&mut asked).await.expect("a question");
         assert_eq!(&asked, b"who?");
-        stream.write_all(role.as_bytes()).await.expect("it is read");
+        stream.write_all(role.as_bytes()).await.expect("the peer reads the data");
     });
     port
 }
@@ -87,7 +87,7 @@ async fn oidc_sign_in_is_tunnelled_through_gateway() {
     let leaves = gateway.send("GET /seat/oidc?to=%2Ffloor%23now", from_elsewhere, "").await;
     assert_eq!(leaves.status, 303);
     let visit = leaves.header("set-cookie").expect("a secret").to_owned();
-    let (visit, rules) = visit.split_once(';').expect("it has rules");
+    let (visit, rules) = visit.split_once(';').expect("the cookie has attributes");
     assert!(rules.ends_with("; Path=/seat/oidc; HttpOnly; SameSite=Lax"), "{rules}");
     let provider_page = leaves.header("location").expect("somewhere");
     let (_, state) = provider_page.split_once("?state=").expect("a state");
@@ -153,10 +153,10 @@ async fn wallboard_key_opens_only_wallboard() {
     assert_eq!(screen["gateways"], json!([HERE, THERE]));
 
     // Send the cookie regardless of its path.
-    let (cookie, _) = cookie.split_once(';').expect("it has attributes");
+    let (cookie, _) = cookie.split_once(';').expect("the cookie has attributes");
     let headers = format!("Cookie: {cookie}\r\n{from}");
     let seen = gateway.send("GET /wall/seat/me", &headers, "").await;
-    let again = seen.header("set-cookie").expect("it is kept for longer");
+    let again = seen.header("set-cookie").expect("the cookie is extended");
     assert!(again.starts_with(cookie) && again.contains("; Max-Age=34560000"), "{again}");
     for route in ROUTES.iter().chain(WEB_APP_ROUTES).filter(|route| route.calls.is_some()) {
         let path = route.path.replace(['{', '}'], "");
@@ -172,7 +172,7 @@ async fn wallboard_key_opens_only_wallboard() {
     let revoked = format!("Cookie: qc_screen={}\r\n", key("nobody"));
     let refused = gateway.send("GET /wall/seat/me", &revoked, "").await;
     assert_eq!(refused.status, 401);
-    let ended = refused.header("set-cookie").expect("it is taken back");
+    let ended = refused.header("set-cookie").expect("the cookie is cleared");
     assert!(ended.starts_with("qc_screen=; Max-Age=0; Path=/wall"), "{ended}");
 }
 

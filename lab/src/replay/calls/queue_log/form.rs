@@ -261,7 +261,8 @@ mod tests {
         for head in ["", "1797752060\n", "time,name\n", test_support::CALL_LOG] {
             assert!(!is_one(head), "{head}");
         }
-        let error = Form::of(b"time,callid,queuename,event,data1\n", None).expect_err("no agent");
+        let error = Form::of(b"time,callid,queuename,event,data1\n", None)
+            .expect_err("a missing agent column is rejected");
         assert_eq!(error.to_string(), "the header on line 1 lacks agent");
     }
 }

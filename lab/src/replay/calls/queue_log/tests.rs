@@ -90,7 +90,7 @@ fn expected_requests(call: &Value) -> Vec<Request> {
     for (at, visit) in visits.iter().enumerate() {
         let begun: &Value = first.get_or_insert(visit);
         let next = visits.get(at + 1);
-        let is_over = match visit["how"].as_str().expect("how it ended") {
+        let is_over = match visit["how"].as_str().expect("the call's outcome") {
             "answered" => true,
             "no end" => false,
             "left by key" => next.is_none_or(|next| next["queue"] != visit["queue"]),
@@ -145,7 +145,9 @@ fn real_logs_match_ground_truth() {
         return;
     };
     let mut logs = 0;
-    for entry in fs::read_dir(&folder).expect("the folder that QUORUMCALL_ASTERISK_LOGS names") {
+    for entry in
+        fs::read_dir(&folder).expect("the directory named by QUORUMCALL_ASTERISK_LOGS is readable")
+    {
         let name = entry.expect("an entry").file_name().into_string().expect("UTF-8");
         let Some(file) = name.strip_prefix("truth-queue_log").and_then(|f| f.strip_suffix(".json"))
         else {
@@ -157,7 +159,7 @@ fn real_logs_match_ground_truth() {
         assert_eq!(summary(&log), truth["summary"], "{name}");
         for call in truth["each_call"].as_array().expect("calls") {
             let expected = expected_requests(call);
-            let mut requests = requests_of(&log, call["id"].as_str().expect("an id"));
+            let mut requests = requests_of(&log, call["id"].as_str().expect("a valid ID"));
             for (own, expected) in requests.iter_mut().zip(&expected) {
                 // A conversation without an end event gets the median length.
                 own.talked = own.talked.filter(|_| expected.talked.is_some());
@@ -223,7 +225,11 @@ fn channels_with_same_number_are_one_agent() {
     let log = read(&names.into_iter().enumerate().map(call).collect::<String>());
     let agents: Vec<_> = log.agents.keys().map(|id| id.as_str()).collect();
     assert_eq!(agents, ["301", "302", "olena-tkach"]);
-    assert_eq!(log.queue_log.expect("a queue log").agents.len(), names.len(), "by name");
+    assert_eq!(
+        log.queue_log.expect("a queue log").agents.len(),
+        names.len(),
+        "agents are identified by name"
+    );
 }
 
 #[test]
@@ -247,7 +253,7 @@ fn encoding_is_detected_or_must_be_specified() {
     assert_eq!(content(read_all(&[&utf_16]).expect("UTF-16")), clean);
     assert_eq!(content(read(&format!("\u{feff}{LOG}"))), clean);
     let (old, ..) = WINDOWS_1251.encode(LOG);
-    let error = read_all(&[&old]).expect_err("nobody says which").to_string();
+    let error = read_all(&[&old]).expect_err("ambiguous input is rejected").to_string();
     let expected = "the name on line 16 is not UTF-8; it may be Відділ оплати (windows-1251) or ";
     assert!(error.starts_with(expected), "{error}");
     let form = Form::of(&old, Some(WINDOWS_1251)).expect("text").expect("a queue log");
@@ -265,7 +271,10 @@ fn rotation_does_not_split_calls() {
             assert_eq!(content(read_all(&[second, first]).expect("two files")), clean, "{at}");
         }
     }
-    assert_eq!(content(read_all(&[LOG.as_bytes(); 2]).expect("the same twice")), clean);
+    assert_eq!(
+        content(read_all(&[LOG.as_bytes(); 2]).expect("the same file can be given twice")),
+        clean
+    );
 }
 
 #[test]
@@ -280,7 +289,8 @@ fn visits_begun_before_log_are_counted_separately() {
 #[test]
 fn times_mangled_by_spreadsheet_are_reported() {
     let table = "time,callid,queuename,agent,event\n06:28.0,1792566388.1,sales,NONE,ENTERQUEUE\n";
-    let error = read_all(&[table.as_bytes()]).expect_err("no time").to_string();
+    let error =
+        read_all(&[table.as_bytes()]).expect_err("input without a time is rejected").to_string();
     assert_eq!(
         error,
         "\"06:28.0\" on line 2 is not a valid date and time, and no other line has one"

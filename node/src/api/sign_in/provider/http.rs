@@ -111,7 +111,7 @@ mod tests {
 
     fn trusting(one: &CertifiedKey<KeyPair>) -> Arc<ClientConfig> {
         let mut roots = RootCertStore::empty();
-        roots.add(one.cert.der().clone()).expect("an authority");
+        roots.add(one.cert.der().clone()).expect("a valid CA certificate");
         identity::trusting(roots, Arc::new(SystemClock)).expect("TLS")
     }
 
@@ -129,7 +129,7 @@ mod tests {
         end: &str,
     ) -> String {
         let config = ServerConfig::builder_with_provider(Arc::new(default_provider()));
-        let config = config.with_protocol_versions(&[*speaks]).expect("it is known");
+        let config = config.with_protocol_versions(&[*speaks]).expect("the value is supported");
         let key = PrivatePkcs8KeyDer::from(shown.signing_key.serialize_der());
         let config = config.with_no_client_auth();
         let config = config.with_single_cert(vec![shown.cert.der().clone()], key.into());
@@ -144,8 +144,8 @@ mod tests {
             }
         }
         let answer = b"HTTP/1.1 400 Bad Request\r\ncontent-length: 2\r\n\r\n{}";
-        stream.write_all(answer).await.expect("it is read");
-        stream.flush().await.expect("it is read");
+        stream.write_all(answer).await.expect("the peer reads the data");
+        stream.flush().await.expect("the peer reads the data");
         // Wait for the client to close the connection.
         while let Ok(1..) = stream.read(&mut [0; 1]).await {}
         asked
@@ -177,7 +177,7 @@ mod tests {
                         hears(Heard::Connected(Connected {}));
                     }
                     Said::Data(data) => drop(to_provider.write_all(&data).await),
-                    Said::GoTo(_) | Said::Admitted(_) => panic!("nobody said that"),
+                    Said::GoTo(_) | Said::Admitted(_) => panic!("unexpected message"),
                 }
             }
             drop(to_provider.shutdown().await);
@@ -219,6 +219,6 @@ mod tests {
         let gateway = Provider { shown: certified(), speaks: &TLS13 };
         let (answer, asked) = ask_through_a_gateway(trusting(&certified()), &gateway).await;
         assert!(answer.is_err());
-        assert_eq!(asked, "", "and hears nothing");
+        assert_eq!(asked, "", "no request is received");
     }
 }

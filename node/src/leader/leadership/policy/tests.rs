@@ -181,7 +181,7 @@ fn voter_within_one_batch_is_eligible() {
 #[test]
 fn most_up_to_date_node_of_site_is_chosen() {
     let mut scene = Scene::of(&[("lviv", 50), ("kyiv", 90), ("kyiv", 90), ("kyiv", 90)]);
-    assert_eq!(scene.goes_to(), Some(2), "the first of equals");
+    assert_eq!(scene.goes_to(), Some(2), "the first of equal candidates is chosen");
     scene.voter(2).behind = 2;
     scene.voter(3).behind = 1;
     scene.voter(4).behind = 3;
@@ -315,9 +315,9 @@ fn rejection_reason_fits_audit_label() {
 #[test]
 fn forced_step_down_picks_any_healthy_voter() {
     let mut scene = Scene::of(&[("kyiv", 90), ("kyiv", 90), ("lviv", 50), ("dnipro", 0)]);
-    assert_eq!(scene.sight().successor(), Some(2), "the lead stays in the city");
+    assert_eq!(scene.sight().successor(), Some(2), "leadership stays at the site");
     scene.voter(2).behind = 10_000;
-    assert_eq!(scene.sight().successor(), Some(3), "what would take long is left alone");
+    assert_eq!(scene.sight().successor(), Some(3), "a slow transfer is not attempted");
     scene.voter(3).clock_is_right = false;
     assert_eq!(scene.sight().successor(), Some(4));
     scene.voter(4).answers = false;

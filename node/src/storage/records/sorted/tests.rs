@@ -215,7 +215,7 @@ fn file_index_matches_memory_index_under_random_operations() {
                     next = holes.end;
                 }
                 2 | 3 if !holes.is_empty() => pairs.add(holes.next().unwrap()).unwrap(),
-                4 => assert_eq!(pairs.begin_again(SMALL), 0, "nothing is made twice"),
+                4 => assert_eq!(pairs.begin_again(SMALL), 0, "nothing is rebuilt twice"),
                 5..11 => {
                     pairs.files.tend().unwrap();
                 }
@@ -291,7 +291,7 @@ fn index_is_rebuildable_after_crash_at_any_step() {
         let is_left = |name: &String| name.ends_with(".tmp");
         assert!(!pairs.disk.list(SORTED_INDEX_DIR).unwrap().iter().any(is_left));
         let may_lack = failed.map_or(0, |first| 10 - first);
-        assert!(lacked as u64 <= may_lack, "{lacked} after {changes} changes");
+        assert!(lacked as u64 <= may_lack, "{lacked} missing after {changes} changes");
         if is_whole {
             break;
         }
@@ -310,7 +310,7 @@ fn merged_file_survives_transient_read_error() {
     pairs.disk.fail_reads(1);
     pairs.compare_all();
     pairs.disk.fail_reads(1);
-    assert_eq!(pairs.begin_again(SMALL), 0, "nor is it made again at a start");
+    assert_eq!(pairs.begin_again(SMALL), 0, "the index is not rebuilt on startup either");
     pairs.disk.fail_reads(2);
     assert!(pairs.files.scan(&[1], &[7], 1).is_err());
     assert_eq!(pairs.files.lacking(), [0, 10, 20]);

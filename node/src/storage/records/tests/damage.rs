@@ -87,7 +87,7 @@ fn search_marks_segment_corrupt_on_bad_record() {
     fs::write(path, bytes).unwrap();
     assert!(store.lacking().is_empty());
     assert_eq!(store.find(&query(By::Time)).unwrap_err().code(), "E-SEGMENT-DAMAGED");
-    assert_eq!(store.lacking(), [0..=9], "others are told");
+    assert_eq!(store.lacking(), [0..=9], "the missing range is reported to peers");
 }
 
 #[test]
@@ -101,7 +101,7 @@ fn corrupt_segment_does_not_block_older_backfill() {
     damage(2);
     assert_eq!(latest(5..=25), Some((10..=19, of(10..=19))));
     assert_eq!(store.latest(20..=25).unwrap_err().code(), "E-SEGMENT-DAMAGED");
-    assert_eq!(store.lacking(), [20..=29], "others are told");
+    assert_eq!(store.lacking(), [20..=29], "the missing range is reported to peers");
     assert_eq!(latest(30..=40), None);
 }
 

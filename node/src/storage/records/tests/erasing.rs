@@ -86,13 +86,13 @@ fn erasure_applies_up_to_its_log_index() {
     for from in [0, 10, 20] {
         store.write_segment(from..=from + 9, with_customers(from..=from + 9)).unwrap();
     }
-    assert_eq!(forget(&store, 31), 0, "what was recorded before is not all there");
+    assert_eq!(forget(&store, 31), 0, "the earlier records are not all present yet");
     assert!(forget(&store, 15) > 0);
     assert_eq!(store.records(0..=29).unwrap(), kept(15));
     assert_eq!(found(&store, By::Time), kept(15));
     drop(store);
     let store = in_files(&folder);
-    assert_eq!(forget(&store, 15), 0, "it is known after a restart");
+    assert_eq!(forget(&store, 15), 0, "the state survives a restart");
     assert!(forget(&store, 30) > 0);
     assert_eq!(store.records(0..=29).unwrap(), kept(30));
 }
@@ -171,7 +171,10 @@ fn erasure_waits_only_for_unreadable_segment() {
             Record::Contact(contact) => whom.has(logged.index, contact),
             _ => false,
         };
-        assert!(!found(&store, By::Time).iter().any(names_customer), "nobody in the others");
+        assert!(
+            !found(&store, By::Time).iter().any(names_customer),
+            "the other records name no customer"
+        );
         fs::rename(&aside, file).unwrap();
         while erase_step(&store, &whom).unwrap() {}
         assert_eq!(store.records(0..=3).unwrap(), [all[2].clone(), all[6].clone()]);
@@ -192,7 +195,11 @@ fn orphaned_amendments_are_erased_once_backfill_completes() {
     let erase = || while erase_step(&store, &whom).unwrap() {};
     [0, 2, 3].into_iter().for_each(fetch);
     erase();
-    assert_eq!(found(&store, By::Time).len(), 4, "their records may be among the missing ones");
+    assert_eq!(
+        found(&store, By::Time).len(),
+        4,
+        "the customer's records may be among the missing ones"
+    );
     fetch(1);
     erase();
     assert_eq!(store.records(0..=3).unwrap(), [all[2].clone(), all[6].clone()]);

@@ -21,7 +21,10 @@ fn expired_records_are_deleted_and_others_remain() {
             |index: u64| Expiry { contacts: LogTime(1_000 * index), ..Expiry::default() };
         expire(&store, contacts_before(15));
         assert!(answers_for(&store, &kept(15, 0)));
-        assert!(!store.expire(contacts_before(15), Unrecorded::default).unwrap(), "once is enough");
+        assert!(
+            !store.expire(contacts_before(15), Unrecorded::default).unwrap(),
+            "a repeated erasure changes nothing"
+        );
         expire(&store, Expiry { audit: LogTime(12_000), ..contacts_before(22) });
         assert!(answers_for(&store, &kept(22, 12)));
         // Deleted records do not count as missing.
@@ -32,7 +35,7 @@ fn expired_records_are_deleted_and_others_remain() {
         assert!(answers_for(&store, &kept(22, 12)));
         assert!(
             !store.expire(contacts_before(22), Unrecorded::default).unwrap(),
-            "nor again after a restart"
+            "the erasure is not repeated after a restart"
         );
     }
 }
@@ -64,7 +67,7 @@ fn expired_records_are_hidden_before_deletion() {
     let expiry = Expiry { contacts: before, audit: before, counters: before };
     assert!(
         store.expire(expiry, Unrecorded::default).unwrap(),
-        "the first file is rewritten, and others are left"
+        "the first file is rewritten, and more remain"
     );
     assert_eq!(store.records(10..=29).unwrap(), of(10..=29));
     assert!(answers_for(&store, &of(25..=29)));

@@ -223,7 +223,7 @@ fn searches_are_rejected_during_background_indexing() {
     let page = store.find(&Query { from, ..query(By::Time) }).unwrap();
     assert_eq!(page.records, of(last..=last + 5));
     drop(store);
-    assert!(in_files(&folder).find(&query(By::Time)).is_ok(), "it is kept over a restart");
+    assert!(in_files(&folder).find(&query(By::Time)).is_ok(), "the index survives a restart");
 }
 
 #[test]

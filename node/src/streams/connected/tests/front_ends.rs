@@ -16,7 +16,7 @@ fn ingress_receives_own_contact_events_after_attaching() {
     scene.pump();
     let expected = ["c-1 Enqueued", "c-0 Closed", "c-0 CsatReceived"];
     assert_eq!(heard(&edge), expected);
-    assert_eq!(heard(&again), expected, "each of its streams is told the same");
+    assert_eq!(heard(&again), expected, "all streams of the ingress get the same events");
     assert_eq!(heard(&rim), ["r-1 Enqueued"]);
 }
 
@@ -31,7 +31,7 @@ async fn ingress_is_detached_with_its_last_stream() {
     drop(second);
     assert_eq!(scene.reap(3).await, ["edge"]);
     scene.pump();
-    assert_eq!(heard(&edge), [""; 0], "nobody is there to be told");
+    assert_eq!(heard(&edge), [""; 0], "no stream is connected to be notified");
     let stage = scene.state.view().centre().contact(&contact("c-1")).unwrap().stage;
     assert_eq!(stage.word(), "stranded");
 }

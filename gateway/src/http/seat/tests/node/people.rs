@@ -71,7 +71,7 @@ pub(super) fn ask_provider(mut messages: Messages) -> Response<Body> {
             Some(Wanted::Leave(leave)) => {
                 tells(Said::GoTo(format!("https://id.example/out?to={}", leave.return_to)));
             }
-            _ => panic!("nobody wants that at first"),
+            _ => panic!("unexpected first request"),
         }
     });
     let frames = stream::unfold(told, |mut told| async move {

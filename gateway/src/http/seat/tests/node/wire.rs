@@ -51,7 +51,7 @@ impl Messages {
 
 pub(super) fn framed(message: &impl Message) -> Bytes {
     let message = message.encode_to_vec();
-    let length = u32::try_from(message.len()).expect("it is short").to_be_bytes();
+    let length = u32::try_from(message.len()).expect("the length is within range").to_be_bytes();
     Bytes::from([&[0][..], &length[..], &message[..]].concat())
 }
 
